@@ -13,7 +13,7 @@ import cutline.runtime.Warning;
 import cutline.trace.EventDetails;
 import org.jspecify.annotations.Nullable;
 
-/** Reports a broken law if a node raises a false alarm. */
+/** Reports a broken law if a process raises a false alarm. */
 final class ProcessListener implements NodeListener<TracedState, TracedTransfer> {
 
   private final SimulatedWorld world;
@@ -26,7 +26,7 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
 
   /**
    * Returns an observer even if there is no trace. Otherwise, traced and untraced runs of the same
-   * plan would differ, because a node with an observer commits more often.
+   * plan would differ, because an engine with an observer commits more often.
    */
   @Override
   public ProcessObserver<TracedState, TracedTransfer> observer() {

@@ -128,7 +128,7 @@ final class SimulatedNetwork {
     SimulatedConnection near = SimulatedConnection.between(this, from, to);
     SimulatedConnection far = near.other;
     near.open(dialer.connected(near));
-    far.open(Endpoint.of(to.node()).accepted(far));
+    far.open(Endpoint.of(to.engine()).accepted(far));
   }
 
   void addToDigest(int from, int to, byte[] frame) {

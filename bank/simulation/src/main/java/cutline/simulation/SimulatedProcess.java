@@ -10,7 +10,7 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.OpenSnapshot;
 import cutline.runtime.SnapshotLimits;
 import cutline.runtime.Store;
-import cutline.runtime.node.Node;
+import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
 import cutline.simulation.plan.Operation;
 import cutline.trace.EventDetails;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A process in a simulated world. When the process restarts, this instance stays and gets a new
- * {@link Node}.
+ * {@link Engine}.
  */
 final class SimulatedProcess implements BugInjector.Site {
 
@@ -48,7 +48,7 @@ final class SimulatedProcess implements BugInjector.Site {
   private final LocalClock clock = new LocalClock();
   final SimulatedUser user;
   final List<SimulatedConnection> connections = new ArrayList<>();
-  private @Nullable Node<TracedState, TracedTransfer> node;
+  private @Nullable Engine<TracedState, TracedTransfer> engine;
   private @Nullable NodeAccess<TracedState, TracedTransfer> access;
   private @Nullable TracedBranch branch;
   private int incarnation;
@@ -99,15 +99,15 @@ final class SimulatedProcess implements BugInjector.Site {
   }
 
   boolean isUp() {
-    return node != null;
+    return engine != null;
   }
 
   int incarnation() {
     return incarnation;
   }
 
-  Node<TracedState, TracedTransfer> node() {
-    return Objects.requireNonNull(node);
+  Engine<TracedState, TracedTransfer> engine() {
+    return Objects.requireNonNull(engine);
   }
 
   NodeAccess<TracedState, TracedTransfer> access() {
@@ -144,8 +144,8 @@ final class SimulatedProcess implements BugInjector.Site {
             world.plan.limits(name),
             world.plan.snapshotLimits(name));
     try {
-      node =
-          new Node<>(
+      engine =
+          new Engine<>(
               config,
               started,
               world.codec,
@@ -163,7 +163,7 @@ final class SimulatedProcess implements BugInjector.Site {
     }
     started.isRunning = true;
     branch = started;
-    node.post(given -> access = given);
+    engine.post(given -> access = given);
     user.repeat();
     wake();
   }
@@ -174,7 +174,7 @@ final class SimulatedProcess implements BugInjector.Site {
       user.noteUnreportedDecisions(undecided());
     }
     user.died();
-    node = null;
+    engine = null;
     access = null;
     branch = null;
     stepAt = Long.MAX_VALUE;
@@ -244,7 +244,7 @@ final class SimulatedProcess implements BugInjector.Site {
   }
 
   private void planNextStep() {
-    Node<TracedState, TracedTransfer> current = node;
+    Engine<TracedState, TracedTransfer> current = engine;
     if (current != null && !current.isHalted()) {
       long next = clock.whenShows(current.nextStep());
       if (next < Long.MAX_VALUE) {
@@ -270,7 +270,7 @@ final class SimulatedProcess implements BugInjector.Site {
   }
 
   private void step() {
-    Node<TracedState, TracedTransfer> current = node;
+    Engine<TracedState, TracedTransfer> current = engine;
     if (current == null || current.isHalted()) {
       return;
     }
@@ -292,7 +292,7 @@ final class SimulatedProcess implements BugInjector.Site {
     planNextStep();
   }
 
-  private void checkInvariants(Node<?, ?> current) {
+  private void checkInvariants(Engine<?, ?> current) {
     try {
       current.checkInvariants();
     } catch (AssertionError e) {
@@ -318,7 +318,7 @@ final class SimulatedProcess implements BugInjector.Site {
 
   @Override
   public void post(Consumer<NodeAccess<TracedState, TracedTransfer>> action) {
-    Node<TracedState, TracedTransfer> current = node;
+    Engine<TracedState, TracedTransfer> current = engine;
     if (current != null) {
       current.post(action);
       wake();

@@ -3,7 +3,7 @@ package cutline.simulation;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
-import cutline.runtime.RefusedException;
+import cutline.runtime.EngineRefusedException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -220,9 +220,9 @@ final class SimulatedUser {
       }
       try {
         access.restore(request, id, Duration.ofNanos(timeout));
-      } catch (RefusedException e) {
+      } catch (EngineRefusedException e) {
         // A plan may ask for a restore at any time, so the process may be busy.
-        if (e.kind() == RefusedException.Kind.NOT_FOUND) {
+        if (e.kind() == EngineRefusedException.Kind.NOT_FOUND) {
           world.restorePoints.notFound(id, e.getMessage());
         }
       }

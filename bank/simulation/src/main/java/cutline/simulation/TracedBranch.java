@@ -7,7 +7,7 @@ import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
 import cutline.bank.domain.Transfer;
 import cutline.core.ChannelOrder;
-import cutline.runtime.Application;
+import cutline.runtime.EngineApplication;
 import cutline.runtime.Sender;
 import cutline.simulation.plan.Operation;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Oracle}. The branch makes only the transfers in the plan, so that the {@link PlanMinimizer} can
  * leave out any of them. Every call also changes the {@link KeyedDigits}.
  */
-final class TracedBranch implements Application<TracedState, TracedTransfer> {
+final class TracedBranch implements EngineApplication<TracedState, TracedTransfer> {
 
   private static final TrafficSettings NO_TRAFFIC =
       TrafficSettings.irregular(Duration.ofDays(1), DurationRange.NONE, 1, 0);

@@ -8,8 +8,8 @@ import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.rocksdb.RocksDbStore;
-import cutline.runtime.Application;
 import cutline.runtime.DecidedSnapshot;
+import cutline.runtime.EngineApplication;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
@@ -17,7 +17,7 @@ import cutline.runtime.Sender;
 import cutline.runtime.Ticker;
 import cutline.runtime.memory.MemoryNetwork;
 import cutline.runtime.node.Endpoint;
-import cutline.runtime.node.Node;
+import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeDriver;
 import cutline.runtime.node.StoredProcess;
 import java.math.BigInteger;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SnapshotsRecoverTest {
 
-  private static final class Counter implements Application<Long, Long> {
+  private static final class Counter implements EngineApplication<Long, Long> {
     private long count;
 
     @Override
@@ -87,11 +87,11 @@ class SnapshotsRecoverTest {
     MemoryNetwork network = new MemoryNetwork();
     List<NodeDriver> drivers = new ArrayList<>();
     List<RocksDbStore> stores = new ArrayList<>();
-    List<Node<Long, Long>> nodes = new ArrayList<>();
+    List<Engine<Long, Long>> engines = new ArrayList<>();
     for (String name : PAIR.names()) {
       stores.add(RocksDbStore.open(directory.resolve(name), _ -> {}));
-      nodes.add(
-          new Node<>(
+      engines.add(
+          new Engine<>(
               NodeConfig.of("bank", name, PAIR),
               new Counter(),
               new Longs(),
@@ -104,15 +104,15 @@ class SnapshotsRecoverTest {
                 }
               },
               0));
-      network.listen(name, Endpoint.of(nodes.getLast()));
-      drivers.add(new NodeDriver(name, nodes.getLast(), Ticker.system()));
+      network.listen(name, Endpoint.of(engines.getLast()));
+      drivers.add(new NodeDriver(name, engines.getLast(), Ticker.system()));
     }
-    nodes.getFirst().post(access -> access.initiate("one", Duration.ofMinutes(1)));
+    engines.getFirst().post(access -> access.initiate("one", Duration.ofMinutes(1)));
     id = taken.get(1, TimeUnit.MINUTES).toString();
     // Wait until B knows that the snapshot is complete. Otherwise, B couldn't restore the snapshot.
     CompletableFuture<?> heard = new CompletableFuture<>();
     while (!heard.isDone()) {
-      nodes
+      engines
           .getLast()
           .call(access -> access.openSnapshots().isEmpty() && access.part(taken.join()).isPresent())
           .thenAccept(isOver -> {

@@ -16,6 +16,7 @@ import cutline.runtime.Ticker;
 import cutline.runtime.Transport;
 import cutline.runtime.Warning;
 import cutline.runtime.node.Endpoint;
+import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeDriver;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -68,7 +69,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   private final A application;
   private final Store store;
   private final Network network;
-  private final cutline.runtime.node.Node<S, M> node;
+  private final Engine<S, M> engine;
   private final NodeDriver driver;
   private final NodeActions<S, M> actions;
   private final Snapshots<S, M> snapshots;
@@ -114,8 +115,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     others.remove(name);
     this.network = network;
     Ticker ticker = Ticker.system();
-    node =
-        new cutline.runtime.node.Node<>(
+    engine =
+        new Engine<>(
             config,
             Adapters.toRuntime(application, CLOCK),
             Adapters.toRuntime(codec),
@@ -124,10 +125,10 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
             new Listener(),
             ticker.nanos());
     store.checkOwner(); // Claims the state, now that it has been loaded.
-    actions = new NodeActions<>(node, store, requests, missingPeers);
+    actions = new NodeActions<>(engine, store, requests, missingPeers);
     snapshots = new Snapshots<>(actions, codec, others, () -> UUID.randomUUID().toString());
-    endpoint.attach(node);
-    driver = new NodeDriver(name, node, ticker);
+    endpoint.attach(engine);
+    driver = new NodeDriver(name, engine, ticker);
   }
 
   /**
@@ -304,7 +305,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   }
 
   private boolean isNodeThread() {
-    return node.isNodeThread();
+    return engine.isEngineThread();
   }
 
   /**
@@ -318,7 +319,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    */
   public boolean isUp() {
     return !requests.hasEnded()
-        && !node.isHalted()
+        && !engine.isHalted()
         && store.waitReason() == null
         && isUpToDate
         && actions.missingPeers.isEmpty();

@@ -3,6 +3,7 @@ package cutline.api;
 import cutline.api.RefusedException.Reason;
 import cutline.api.internal.Snapshots;
 import cutline.runtime.Store;
+import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,19 +17,15 @@ import org.jspecify.annotations.Nullable;
 /** Runs the actions of requests on a node's thread. */
 final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
 
-  private final cutline.runtime.node.Node<S, M> node;
+  private final Engine<S, M> engine;
   private final Store store;
   private final Requests requests;
 
   /** The peers to which the store must have been connected once, before it confirms a call. */
   final Set<String> missingPeers;
 
-  NodeActions(
-      cutline.runtime.node.Node<S, M> node,
-      Store store,
-      Requests requests,
-      Set<String> missingPeers) {
-    this.node = node;
+  NodeActions(Engine<S, M> engine, Store store, Requests requests, Set<String> missingPeers) {
+    this.engine = engine;
     this.store = store;
     this.requests = requests;
     this.missingPeers = new ConcurrentSkipListSet<>(missingPeers);
@@ -42,7 +39,7 @@ final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
     if (full.isPresent()) {
       return CompletableFuture.failedFuture(full.get());
     }
-    return node.call(access -> {
+    return engine.call(access -> {
       access.requireUpToDate();
       return action.apply(access);
     });

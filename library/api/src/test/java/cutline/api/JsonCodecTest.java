@@ -15,7 +15,7 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.Store;
 import cutline.runtime.memory.MemoryStore;
-import cutline.runtime.node.Node;
+import cutline.runtime.node.Engine;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -274,11 +274,11 @@ class JsonCodecTest {
     }
   }
 
-  private static <T> Node<T, T> start(Keeper<T> keeper, Class<T> type, Store store)
+  private static <T> Engine<T, T> start(Keeper<T> keeper, Class<T> type, Store store)
       throws Store.StoreException {
     Topology pair = Topology.complete(List.of("A", "B"), ChannelOrder.FIFO);
-    Node<T, T> node =
-        new Node<>(
+    Engine<T, T> engine =
+        new Engine<>(
             NodeConfig.of("system", "A", pair),
             Adapters.toRuntime(keeper, InstantSource.system()),
             Adapters.toRuntime(Codec.json(type, type)),
@@ -286,8 +286,8 @@ class JsonCodecTest {
             (_, _) -> {},
             new NodeListener<>() {},
             0);
-    node.step(0);
-    return node;
+    engine.step(0);
+    return engine;
   }
 
   @SuppressWarnings("unchecked")
@@ -300,11 +300,11 @@ class JsonCodecTest {
   <T> void kept(T value) throws Exception {
     MemoryStore store = new MemoryStore();
     Keeper<T> keeper = new Keeper<>(value);
-    Node<T, T> node = start(keeper, type(value), store);
-    node.post(access -> access.send("B", value));
-    node.step(0);
+    Engine<T, T> engine = start(keeper, type(value), store);
+    engine.post(access -> access.send("B", value));
+    engine.step(0);
     Keeper<T> again = new Keeper<>(value);
-    Node<T, T> later = start(again, type(value), store);
+    Engine<T, T> later = start(again, type(value), store);
     assertIsEqual(again.value, value);
     CompletableFuture<List<T>> sent = later.call(access -> access.unacknowledgedMessages("B"));
     later.step(0);

@@ -2,7 +2,7 @@ package cutline.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import cutline.runtime.Application;
+import cutline.runtime.EngineApplication;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.Sender;
 import java.util.Arrays;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-final class Account implements Application<Account.State, Account.Transfer> {
+final class Account implements EngineApplication<Account.State, Account.Transfer> {
 
   static final long SHARE = 1_000;
 

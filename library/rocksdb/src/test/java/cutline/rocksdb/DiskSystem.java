@@ -16,7 +16,7 @@ import cutline.runtime.NodeListener;
 import cutline.runtime.Store.StoreException;
 import cutline.runtime.memory.MemoryNetwork;
 import cutline.runtime.node.Endpoint;
-import cutline.runtime.node.Node;
+import cutline.runtime.node.Engine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -160,28 +160,28 @@ final class DiskSystem implements AutoCloseable {
     final String name;
     Account account = new Account();
     CrashingStore store;
-    private Node<State, Transfer> node;
+    private Engine<State, Transfer> engine;
 
     Host(String name) throws StoreException {
       this.name = name;
       this.store = open();
-      this.node = node();
-      network.listen(name, Endpoint.of(node));
+      this.engine = engine();
+      network.listen(name, Endpoint.of(engine));
     }
 
     private CrashingStore open() throws StoreException {
       return new CrashingStore(directory.resolve(name), random);
     }
 
-    private Node<State, Transfer> node() throws StoreException {
+    private Engine<State, Transfer> engine() throws StoreException {
       NodeConfig config = NodeConfig.of("bank", name, TOPOLOGY, random::nextLong);
-      return new Node<>(
+      return new Engine<>(
           config, account, new Account.Codec(), store, network.transport(name), this, now);
     }
 
     void step() throws StoreException {
       try {
-        node.step(now);
+        engine.step(now);
       } catch (Crash e) {
         crash();
       }
@@ -194,22 +194,22 @@ final class DiskSystem implements AutoCloseable {
       store = open();
       account = new Account();
       try {
-        node = node();
+        engine = engine();
       } catch (Crash e) {
         throw new AssertionError("it crashes only once per incarnation", e);
       }
-      network.listen(name, Endpoint.of(node));
+      network.listen(name, Endpoint.of(engine));
     }
 
     void pay() {
       List<String> others = TOPOLOGY.names().stream().filter(other -> !other.equals(name)).toList();
       String to = others.get(random.nextInt(others.size()));
       long amount = 1L + random.nextInt(20);
-      node.post(access -> account.pay(to, amount, access));
+      engine.post(access -> account.pay(to, amount, access));
     }
 
     private void initiate(String request) {
-      node.post(access -> access.initiate(request, Duration.ofHours(1)));
+      engine.post(access -> access.initiate(request, Duration.ofHours(1)));
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * When a timer is due. To set a timer, put such a value into the keyed state {@link #MAP}. So
  * timers are committed, undone and restored like all other entries.
  *
- * @param nanos the time on {@link Application#timerClock}
+ * @param nanos the time on {@link EngineApplication#timerClock}
  */
 public record DueTime(long nanos) {
 

@@ -1,6 +1,6 @@
 package cutline.runtime;
 
-/** Why a node has stopped for good. */
+/** Why an engine has stopped for good. */
 public enum HaltCause {
   /** Another process, or a later incarnation of this one, is running under the same name. */
   FENCED,

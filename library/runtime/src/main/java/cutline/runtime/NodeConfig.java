@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The configuration of a {@code Node}.
+ * The configuration of an {@code Engine}.
  *
  * @param system the name of the system; processes from other systems are refused
  * @param random a source of unpredictable random numbers

@@ -5,8 +5,8 @@ import cutline.core.SnapshotId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives events from a {@code Node}. All methods are called on the thread that drives the node.
- * Events are reported only after they have been committed.
+ * Receives events from an {@code Engine}. All methods are called on the thread that drives the
+ * engine. Events are reported only after they have been committed.
  */
 public interface NodeListener<S, M> {
 
@@ -51,8 +51,8 @@ public interface NodeListener<S, M> {
   /**
    * Called after each commit.
    *
-   * @param earliestTimer when the earliest timer is or was due, on {@link Application#timerClock};
-   *     {@code Long.MAX_VALUE} if there is no timer
+   * @param earliestTimer when the earliest timer is or was due, on {@link
+   *     EngineApplication#timerClock}; {@code Long.MAX_VALUE} if there is no timer
    * @param isUpToDate false if a peer has shown that this process's state is outdated
    */
   default void measuredSelf(long earliestTimer, boolean isUpToDate) {}
@@ -64,19 +64,19 @@ public interface NodeListener<S, M> {
   default void disconnected(String peer) {}
 
   /**
-   * Called when a peer can't be reached. The node keeps trying to connect, and calls this method
+   * Called when a peer can't be reached. The engine keeps trying to connect, and calls this method
    * again only if the reason changes.
    */
   default void unreachable(String peer, DialFailure failure, String sentence) {
     warning(new Warning(Warning.Kind.UNREACHABLE, sentence));
   }
 
-  /** Called when there is a problem that doesn't stop the node. */
+  /** Called when there is a problem that doesn't stop the engine. */
   default void warning(Warning warning) {}
 
   /**
-   * Called when the application, or an action that was passed to the node, has thrown an exception.
-   * The node keeps running. By default, the exception is logged.
+   * Called when the application, or an action that was passed to the engine, has thrown an
+   * exception. The engine keeps running. By default, the exception is logged.
    *
    * @param sentence the consequence, for example that an action was undone
    */
@@ -84,6 +84,6 @@ public interface NodeListener<S, M> {
     System.getLogger("cutline.runtime").log(System.Logger.Level.ERROR, sentence, failure);
   }
 
-  /** Called when the node has stopped for good. {@code reason} is a sentence. */
+  /** Called when the engine has stopped for good. {@code reason} is a sentence. */
   default void halted(HaltCause cause, String reason) {}
 }

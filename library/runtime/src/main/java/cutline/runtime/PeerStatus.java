@@ -1,9 +1,9 @@
 package cutline.runtime;
 
 /**
- * A node's view of another process. The message counts start again from 0 after each restore.
+ * An engine's view of another process. The message counts start again from 0 after each restore.
  *
- * @param wasConnected whether the node has ever been connected to this process, even before a
+ * @param wasConnected whether the engine has ever been connected to this process, even before a
  *     restart
  * @param messagesBlocked how many of the received messages were blocked because the application
  *     couldn't handle them; snapshots record them as in flight

@@ -12,9 +12,9 @@ public interface Sender<M> {
    * Sends a message, which arrives exactly once. The message leaves this process only after
    * everything that the application has done so far is durable.
    *
-   * @throws RefusedException if the message can't be sent now. If you don't catch the exception,
-   *     the current call to the application is undone. Messages sent from {@link
-   *     Application#deliver} are never refused
+   * @throws EngineRefusedException if the message can't be sent now. If you don't catch the
+   *     exception, the current call to the application is undone. Messages sent from {@link
+   *     EngineApplication#deliver} are never refused
    * @throws IllegalArgumentException if there is no channel to {@code to}
    */
   void send(String to, M message);

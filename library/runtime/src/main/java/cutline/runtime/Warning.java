@@ -4,7 +4,7 @@ import cutline.core.SnapshotId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A problem that doesn't stop a node.
+ * A problem that doesn't stop an engine.
  *
  * @param kind what happened, for programs
  * @param sentence what happened, for people; the wording may change

@@ -1,9 +1,9 @@
 /**
- * The interfaces between a process and its surroundings: its {@code Application}, codec, store and
- * network. They are internal to Cutline; other programs use {@code cutline.api}.
+ * The interfaces between a process and its surroundings: its {@code EngineApplication}, codec,
+ * store and network. They are internal to Cutline; other programs use {@code cutline.api}.
  *
- * <p>The process itself is {@code cutline.runtime.node.Node}. It has no thread, clock or source of
- * randomness of its own. A driver supplies them, so the same code runs in production and in
+ * <p>The process itself is {@code cutline.runtime.node.Engine}. It has no thread, clock or source
+ * of randomness of its own. A driver supplies them, so the same code runs in production and in
  * simulation.
  *
  * <h2>The path of a message</h2>

@@ -18,7 +18,7 @@ import cutline.runtime.NodeListener;
 import cutline.runtime.Store;
 import cutline.runtime.Warning;
 import cutline.runtime.node.Endpoint;
-import cutline.runtime.node.Node;
+import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,7 +38,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Drives the runtime's {@link Node} in virtual time, from one start until it crashes. */
+/** Drives the runtime's {@link Engine} in virtual time, from one start until it crashes. */
 final class Incarnation<S, M, A extends Application<S, M>> {
 
   private static final String SYSTEM = "test";
@@ -49,7 +49,7 @@ final class Incarnation<S, M, A extends Application<S, M>> {
   private final World<S, M> world;
   private final String name;
   private final CrashingStore store;
-  private final Node<S, M> node;
+  private final Engine<S, M> engine;
   private final Snapshots<S, M> snapshots;
   private final Set<String> connected = new TreeSet<>();
 
@@ -73,8 +73,8 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     SplittableRandom ids = world.choices.numbers("ids of " + name);
     try {
       Topology topology = Topology.complete(world.nodes.keySet(), ChannelOrder.FIFO);
-      node =
-          new Node<>(
+      engine =
+          new Engine<>(
               NodeConfig.of(system(), name, topology, ids::nextLong),
               Adapters.toRuntime(tracer, world),
               Adapters.toRuntime(world.codec),
@@ -90,13 +90,13 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     snapshots =
         new Snapshots<>(
             this::start, world.codec, new TreeSet<>(owner.others()), () -> "" + ids.nextLong());
-    node.onMail(this::wake);
-    world.network.join(name, Endpoint.of(node));
+    engine.onMail(this::wake);
+    world.network.join(name, Endpoint.of(engine));
     wake();
   }
 
   private Map<String, @Nullable Object> keyedChanges() {
-    return node.keyedChanges();
+    return engine.keyedChanges();
   }
 
   private String system() throws IOException, Store.StoreException {
@@ -118,7 +118,7 @@ final class Incarnation<S, M, A extends Application<S, M>> {
 
   /** Returns whether the node has exactly the connections that are possible now. */
   boolean isConnected() {
-    return (owner.isPaused() || !node.hasMail())
+    return (owner.isPaused() || !engine.hasMail())
         && owner.others().stream()
             .filter(peer -> !world.network.isSilent(name, peer))
             .allMatch(peer -> connected.contains(peer) == world.network.canConnect(name, peer));
@@ -150,9 +150,9 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     world.isInStep = true;
     try {
       tracer.requireSameState();
-      node.step(world.scheduler.now());
+      engine.step(world.scheduler.now());
       tracer.requireSameState();
-      plan(node.hasMail() ? world.scheduler.now() : node.nextStep());
+      plan(engine.hasMail() ? world.scheduler.now() : engine.nextStep());
     } catch (CrashingStore.Crash crash) {
       crash(" " + crash.getMessage());
     } catch (RuntimeException | Error e) {
@@ -178,7 +178,7 @@ final class Incarnation<S, M, A extends Application<S, M>> {
 
   /** Runs an action now, and returns its result once that is committed. */
   <T extends @Nullable Object> T request(Function<NodeAccess<S, M>, T> action) {
-    CompletableFuture<T> result = node.call(action);
+    CompletableFuture<T> result = engine.call(action);
     while (!result.isDone()) {
       if (!isRunning) {
         throw outcomeUnknown();
@@ -221,11 +221,11 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     requests.removeIf(CompletableFuture::isDone);
     requests.add(result);
     var unused =
-        node.call(
-                access -> {
-                  action.accept(access);
-                  return true;
-                })
+        engine
+            .call(access -> {
+              action.accept(access);
+              return true;
+            })
             .exceptionally(result::completeExceptionally);
   }
 

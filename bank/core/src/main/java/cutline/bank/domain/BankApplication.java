@@ -1,8 +1,8 @@
 package cutline.bank.domain;
 
 import cutline.core.ChannelOrder;
-import cutline.runtime.Application;
-import cutline.runtime.RefusedException;
+import cutline.runtime.EngineApplication;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.Sender;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * transfers that it sent. Amounts are whole dollars. The numbers B5 to C2 refer to
  * docs/requirements.md.
  */
-public final class BankApplication implements Application<BranchState, Transfer> {
+public final class BankApplication implements EngineApplication<BranchState, Transfer> {
 
   /** Maximum number of transfers per tick, so that other work gets its turn. */
   private static final int MAX_TRANSFERS_PER_TICK = 512;
@@ -159,7 +159,7 @@ public final class BankApplication implements Application<BranchState, Transfer>
     long number = ledger == null ? 0 : ledger.next(to, sender);
     try {
       sender.send(to, new Transfer(amount, number));
-    } catch (RefusedException e) {
+    } catch (EngineRefusedException e) {
       return Optional.of(new TransferRefusal.NotNow(String.valueOf(e.getMessage())));
     }
     if (ledger != null) {

@@ -22,7 +22,7 @@ import cutline.runtime.Store;
 import cutline.runtime.Transport;
 import cutline.runtime.Warning;
 import cutline.runtime.node.Endpoint;
-import cutline.runtime.node.Node;
+import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
 import cutline.runtime.node.NodeDriver;
 import java.time.Duration;
@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a member of a bank, whether it is a branch or a client. It puts the bank's rules, a {@link
- * BankApplication}, into a {@link Node} of the runtime, which provides the durable channels and the
- * snapshot algorithm.
+ * BankApplication}, into an {@link Engine} of the runtime, which provides the durable channels and
+ * the snapshot algorithm.
  *
  * <p>Everything happens on the node's thread. Other threads use {@link #post} and {@link #call}.
  */
@@ -56,7 +56,7 @@ public final class MemberNode implements AutoCloseable {
 
   private final BankApplication application;
 
-  private final Node<BranchState, Transfer> node;
+  private final Engine<BranchState, Transfer> engine;
 
   /**
    * The largest transfer delay before the traffic settings last changed. Some transfers with that
@@ -103,8 +103,8 @@ public final class MemberNode implements AutoCloseable {
             environment.logsTransfers() ? environment.listener() : null,
             environment.keepsLedger(),
             bank.order());
-    this.node =
-        new Node<>(
+    this.engine =
+        new Engine<>(
             new NodeConfig(
                 bank.id(),
                 name,
@@ -131,24 +131,24 @@ public final class MemberNode implements AutoCloseable {
 
   /** Connects to the other members, and accepts their connections through {@code endpoint}. */
   public void start(Endpoint endpoint) {
-    node.post(access -> {
+    engine.post(access -> {
       long epoch = access.epoch();
       if (epoch > 0) {
         access.afterCommit(() -> environment.listener().startedInEpoch(epoch));
       }
     });
-    endpoint.attach(node);
-    driver = new NodeDriver(node, environment.executor(), environment.ticker());
+    endpoint.attach(engine);
+    driver = new NodeDriver(engine, environment.executor(), environment.ticker());
   }
 
-  /** See {@link Node#post}. */
+  /** See {@link Engine#post}. */
   public void post(Consumer<NodeAccess<BranchState, Transfer>> action) {
-    node.post(action);
+    engine.post(action);
   }
 
-  /** See {@link Node#call}. */
+  /** See {@link Engine#call}. */
   public <T> CompletableFuture<T> call(Function<NodeAccess<BranchState, Transfer>, T> question) {
-    return node.call(question);
+    return engine.call(question);
   }
 
   private Duration largestDelay() {

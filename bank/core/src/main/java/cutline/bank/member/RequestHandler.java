@@ -13,8 +13,8 @@ import cutline.bank.wire.SnapshotStarted;
 import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.MalformedException;
-import cutline.runtime.RefusedException;
 import cutline.runtime.node.ControlConnection;
 import cutline.runtime.node.NodeAccess;
 import java.time.Duration;
@@ -174,9 +174,9 @@ public final class RequestHandler implements Permissions.Handler {
           timeout,
           failure ->
               BankReplies.send(connection, BankReplies.restoreEnded(requestId, snapshot, failure)));
-    } catch (RefusedException e) {
+    } catch (EngineRefusedException e) {
       Refused.Code code =
-          e.kind() == RefusedException.Kind.NOT_FOUND
+          e.kind() == EngineRefusedException.Kind.NOT_FOUND
               ? Refused.Code.NO_SUCH_SNAPSHOT
               : Refused.Code.BUSY;
       reply(access, connection, BankReplies.refused(code, e.sentence(), requestId));

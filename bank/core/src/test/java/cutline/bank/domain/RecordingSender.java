@@ -1,6 +1,6 @@
 package cutline.bank.domain;
 
-import cutline.runtime.RefusedException;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.Sender;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,8 @@ final class RecordingSender implements Sender<Transfer> {
   @Override
   public void send(String to, Transfer transfer) {
     if (full.contains(to)) {
-      throw new RefusedException(RefusedException.Kind.CHANNEL_FULL, "the channel is full");
+      throw new EngineRefusedException(
+          EngineRefusedException.Kind.CHANNEL_FULL, "the channel is full");
     }
     sent.add(new Sent(to, transfer.amount()));
     numbers.add(transfer.number());

@@ -6,9 +6,13 @@ import cutline.api.Codec;
 import cutline.api.Context;
 import cutline.api.RefusedException;
 import cutline.api.RefusedException.Reason;
+import cutline.runtime.BlockedMessage;
 import cutline.runtime.DueTime;
+import cutline.runtime.EngineApplication;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
+import cutline.runtime.Sender;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,16 +29,16 @@ public final class Adapters {
   private Adapters() {}
 
   /** Returns an application whose timers follow {@code clock}. */
-  public static <S, M> cutline.runtime.Application<S, M> toRuntime(
+  public static <S, M> EngineApplication<S, M> toRuntime(
       Application<S, M> application, InstantSource clock) {
-    return new cutline.runtime.Application<>() {
+    return new EngineApplication<>() {
       @Override
-      public void deliver(String from, M message, cutline.runtime.Sender<M> sender) {
+      public void deliver(String from, M message, Sender<M> sender) {
         application.deliver(from, message, toApi(sender, clock));
       }
 
       @Override
-      public void onTimer(String key, cutline.runtime.Sender<M> sender) {
+      public void onTimer(String key, Sender<M> sender) {
         application.onTimer(key, toApi(sender, clock));
       }
 
@@ -113,13 +117,13 @@ public final class Adapters {
   }
 
   /** Returns the context for one call to an application. */
-  public static <M> Context<M> toApi(cutline.runtime.Sender<M> sender, InstantSource clock) {
+  public static <M> Context<M> toApi(Sender<M> sender, InstantSource clock) {
     return new Context<>() {
       @Override
       public void send(String to, M message) {
         try {
           sender.send(to, message);
-        } catch (cutline.runtime.RefusedException e) {
+        } catch (EngineRefusedException e) {
           throw toApi(e);
         }
       }
@@ -162,7 +166,7 @@ public final class Adapters {
   }
 
   /** Returns the channel that a message blocks. */
-  public static <M> BlockedChannel<M> toApi(cutline.runtime.BlockedMessage<M> first) {
+  public static <M> BlockedChannel<M> toApi(BlockedMessage<M> first) {
     return new BlockedChannel<>(first.from(), first.id(), first.message(), first.reason());
   }
 
@@ -172,10 +176,10 @@ public final class Adapters {
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    return cause instanceof cutline.runtime.RefusedException refused ? toApi(refused) : cause;
+    return cause instanceof EngineRefusedException refused ? toApi(refused) : cause;
   }
 
-  private static RefusedException toApi(cutline.runtime.RefusedException refused) {
+  private static RefusedException toApi(EngineRefusedException refused) {
     Reason reason =
         switch (refused.kind()) {
           case BUSY -> Reason.BUSY;

@@ -3,13 +3,13 @@ package cutline.runtime.application;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
-import cutline.runtime.Application;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.CallGuard;
+import cutline.runtime.EngineApplication;
+import cutline.runtime.EngineRefusedException;
+import cutline.runtime.EngineRefusedException.Kind;
 import cutline.runtime.MalformedException;
 import cutline.runtime.ProcessEvent;
-import cutline.runtime.RefusedException;
-import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Sender;
 import cutline.runtime.Store;
 import cutline.runtime.StoreKey;
@@ -41,7 +41,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
 
   private final NodeContext<S, M> context;
   private final BufferedStore store;
-  private final Application<S, M> application;
+  private final EngineApplication<S, M> application;
   private final PeerSet peers;
   private final Supplier<SnapshotMachine<?>> machine;
   private final CommittedEventReporter<S, M> events;
@@ -270,7 +270,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     peers.requireUpToDate();
     peers.requireNoRestore();
     if (peer.isUnderPressure(now)) {
-      throw new RefusedException(Kind.CHANNEL_FULL, whyFull(peer));
+      throw new EngineRefusedException(Kind.CHANNEL_FULL, whyFull(peer));
     }
   }
 

@@ -6,9 +6,9 @@ import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.BlockedMessage;
+import cutline.runtime.EngineRefusedException;
+import cutline.runtime.EngineRefusedException.Kind;
 import cutline.runtime.MalformedException;
-import cutline.runtime.RefusedException;
-import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Store;
 import cutline.runtime.StoreKey;
 import cutline.runtime.Untrusted;
@@ -274,7 +274,7 @@ public final class UndeliveredMessages<M> {
     Exception failure = deliverFirst(from);
     if (failure != null) {
       blocked.put(from, text(failure));
-      throw new RefusedException(
+      throw new EngineRefusedException(
           Kind.FAILED, "message %s stays blocked: %s".formatted(id, text(failure)));
     }
   }
@@ -294,7 +294,7 @@ public final class UndeliveredMessages<M> {
         return from;
       }
     }
-    throw new RefusedException(
+    throw new EngineRefusedException(
         Kind.NOT_FOUND, "no message with the id %s is blocked".formatted(id));
   }
 

@@ -1,7 +1,7 @@
 package cutline.runtime.channel;
 
 import cutline.core.Topology;
-import cutline.runtime.Application;
+import cutline.runtime.EngineApplication;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeContext<S, M>(
     NodeConfig config,
     int self,
-    Application<S, M> application,
+    EngineApplication<S, M> application,
     MessageCodec<S, M> codec,
     Sender<M> sender,
     NodeListener<S, M> listener,

@@ -4,7 +4,7 @@ import static cutline.runtime.Invariant.check;
 
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
-import cutline.runtime.RefusedException;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.Store;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -104,11 +104,11 @@ public final class PeerSet implements Iterable<Peer> {
     return outdatedReason;
   }
 
-  /** Throws a {@link RefusedException} if this process knows that its state is outdated. */
+  /** Throws an {@link EngineRefusedException} if this process knows that its state is outdated. */
   public void requireUpToDate() {
     if (outdatedReason != null) {
-      throw new RefusedException(
-          RefusedException.Kind.OUTDATED_STATE,
+      throw new EngineRefusedException(
+          EngineRefusedException.Kind.OUTDATED_STATE,
           "this process was started without its latest state: " + outdatedReason);
     }
   }
@@ -125,10 +125,12 @@ public final class PeerSet implements Iterable<Peer> {
     return restoring;
   }
 
-  /** Throws a {@link RefusedException} while this process waits for the outcome of a restore. */
+  /**
+   * Throws an {@link EngineRefusedException} while this process waits for the outcome of a restore.
+   */
   public void requireNoRestore() {
     if (restoring != null) {
-      throw new RefusedException(RefusedException.Kind.BUSY, inProgress(restoring));
+      throw new EngineRefusedException(EngineRefusedException.Kind.BUSY, inProgress(restoring));
     }
   }
 

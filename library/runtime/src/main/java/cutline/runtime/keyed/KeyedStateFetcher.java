@@ -2,9 +2,9 @@ package cutline.runtime.keyed;
 
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
+import cutline.runtime.EngineRefusedException;
+import cutline.runtime.EngineRefusedException.Kind;
 import cutline.runtime.MalformedException;
-import cutline.runtime.RefusedException;
-import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Store;
 import cutline.runtime.Untrusted;
 import cutline.runtime.channel.NodeContext;
@@ -98,7 +98,7 @@ public final class KeyedStateFetcher {
       long now,
       CompletableFuture<SortedMap<String, ByteString>> result) {
     if (fetches.containsKey(id) || fetches.size() >= context.config().limits().maxSnapshots()) {
-      throw new RefusedException(
+      throw new EngineRefusedException(
           Kind.BUSY, "the keyed state of earlier snapshots is still in flight");
     }
     long deadline = now + context.totalTimeout(timeout).toNanos();
@@ -269,7 +269,7 @@ public final class KeyedStateFetcher {
     Fetch fetch = fetches.remove(id);
     if (fetch != null) {
       context.afterCommit(
-          () -> fetch.result().completeExceptionally(new RefusedException(kind, reason)));
+          () -> fetch.result().completeExceptionally(new EngineRefusedException(kind, reason)));
     }
   }
 }

@@ -28,7 +28,7 @@ public final class TimerQueue {
   private final NavigableSet<Timer> waiting = new TreeSet<>(ORDER);
   private final NavigableSet<Timer> failed = new TreeSet<>(ORDER);
 
-  /** When each of the {@link #failed} timers last failed, in the node's time; earliest first. */
+  /** When each of the {@link #failed} timers last failed, in the engine's time; earliest first. */
   private final SequencedMap<Timer, Long> failures = new LinkedHashMap<>();
 
   /** Called for each change of any entry. A value is {@code null} if the entry doesn't exist. */

@@ -75,7 +75,7 @@ public final class ControlConnection {
    * Queues a request. A connection's requests run in order and one at a time, so that it can't hold
    * up the others. When the connection ends, its waiting requests are dropped.
    *
-   * @param process a method that runs an action between two messages, such as {@link Node#post}
+   * @param process a method that runs an action between two messages, such as {@link Engine#post}
    * @param bytes the size of the request
    * @throws MalformedException if too many requests are waiting
    */

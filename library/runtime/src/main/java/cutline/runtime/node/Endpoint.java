@@ -15,8 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts connections from peers, and {@link ControlConnection}s. A branch creates its {@link Node}
- * only when a controller asks for it, so control connections are accepted before the node exists.
+ * Accepts connections from peers, and {@link ControlConnection}s. A branch creates its {@link
+ * Engine} only when a controller asks for it, so control connections are accepted before the engine
+ * exists.
  */
 public final class Endpoint implements Transport.Acceptor {
 
@@ -57,16 +58,16 @@ public final class Endpoint implements Transport.Acceptor {
     });
   }
 
-  /** Returns an endpoint {@link #forPeers} that is attached to this node. */
-  public static Endpoint of(Node<?, ?> node) {
+  /** Returns an endpoint {@link #forPeers} that is attached to this engine. */
+  public static Endpoint of(Engine<?, ?> engine) {
     Endpoint endpoint = forPeers();
-    endpoint.attach(node);
+    endpoint.attach(engine);
     return endpoint;
   }
 
-  /** Passes connections from other processes to this node from now on. */
-  public void attach(Node<?, ?> node) {
-    mailbox = node.mailbox();
+  /** Passes connections from other processes to this engine from now on. */
+  public void attach(Engine<?, ?> engine) {
+    mailbox = engine.mailbox();
   }
 
   /** Adds a connection. If there are too many, closes the one that has been silent the longest. */

@@ -6,12 +6,12 @@ import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.runtime.BlockedMessage;
 import cutline.runtime.ChannelLimits;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeListener;
 import cutline.runtime.OpenSnapshot;
 import cutline.runtime.PeerStatus;
 import cutline.runtime.ProcessEvent;
-import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
 import cutline.runtime.StoreKey;
 import cutline.runtime.TaggedId;
@@ -29,9 +29,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of a {@link Node} that are available to actions passed to {@link Node#post} or
- * {@link Node#call}. All methods throw an {@link IllegalStateException} if they aren't called on
- * the node's thread.
+ * The operations of an {@link Engine} that are available to actions passed to {@link Engine#post}
+ * or {@link Engine#call}. All methods throw an {@link IllegalStateException} if they aren't called
+ * on the engine's thread.
  */
 public final class NodeAccess<S, M> implements Sender<M> {
 
@@ -80,7 +80,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    *     has failed
    * @param timeout how long to wait for all processes to be ready, from zero to one day; three
    *     times the largest message delay is added
-   * @throws RefusedException if the restore can't start
+   * @throws EngineRefusedException if the restore can't start
    */
   public void restore(String request, SnapshotId snapshot, Duration timeout) {
     restore(request, snapshot, OptionalInt.empty(), timeout);
@@ -130,9 +130,9 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * Fetches the keyed state that all processes had in a complete snapshot.
    *
    * @param timeout how long to wait for all processes, from zero to one day
-   * @param result completed on the node's thread with an encoded {@code KeyedEntries} message for
-   *     each process, or with a {@link RefusedException}
-   * @throws RefusedException if this snapshot or too many others are already being fetched
+   * @param result completed on the engine's thread with an encoded {@code KeyedEntries} message for
+   *     each process, or with an {@link EngineRefusedException}
+   * @throws EngineRefusedException if this snapshot or too many others are already being fetched
    */
   public void fetchKeyedState(
       SnapshotId id, Duration timeout, CompletableFuture<SortedMap<String, ByteString>> result) {
@@ -152,7 +152,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
   /**
    * Delivers a message that was blocked.
    *
-   * @throws RefusedException if there is no such message, or the delivery fails again
+   * @throws EngineRefusedException if there is no such message, or the delivery fails again
    */
   public void retry(String id) {
     unblock(undelivered -> undelivered.retry(id));
@@ -161,7 +161,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
   /**
    * Deletes a message that was blocked.
    *
-   * @throws RefusedException if there is no such message
+   * @throws EngineRefusedException if there is no such message
    */
   public void drop(String id) {
     unblock(undelivered -> undelivered.drop(id));
@@ -175,12 +175,12 @@ public final class NodeAccess<S, M> implements Sender<M> {
     }
   }
 
-  /** Throws a {@link RefusedException} if this process knows that its state is outdated. */
+  /** Throws an {@link EngineRefusedException} if this process knows that its state is outdated. */
   public void requireUpToDate() {
     state.get().requireUpToDate();
   }
 
-  /** Throws a {@link RefusedException} while this process is {@link #restoring}. */
+  /** Throws an {@link EngineRefusedException} while this process is {@link #restoring}. */
   public void requireNoRestore() {
     state.get().requireNoRestore();
   }
@@ -194,7 +194,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * Sets an observer of everything that the process does from now on, even after a restore.
    * Replaces the observer set by an earlier call, but not {@link NodeListener#observer}.
    *
-   * @param by called for each event after its commit, on the node's thread; {@code null} removes
+   * @param by called for each event after its commit, on the engine's thread; {@code null} removes
    *     the observer
    */
   public void observe(@Nullable Consumer<ProcessEvent<S, M>> by) {
@@ -202,7 +202,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
   }
 
   /**
-   * Stores a value in the process's store. While the node is stopped, {@link
+   * Stores a value in the process's store. While the engine is stopped, {@link
    * StoredProcess#storedValue} can read the value.
    */
   public void store(String key, byte[] value) {

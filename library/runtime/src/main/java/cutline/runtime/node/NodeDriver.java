@@ -13,18 +13,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a {@link Node} in real time, on one thread. */
+/** Runs an {@link Engine} in real time, on one thread. */
 public final class NodeDriver implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(NodeDriver.class.getName());
 
   /**
-   * Maximum time between steps while the node is waiting for something. A longer wait could end
-   * much too late, because the machine may sleep, and the clock of the node's timers may jump.
+   * Maximum time between steps while the engine is waiting for something. A longer wait could end
+   * much too late, because the machine may sleep, and the clock of the engine's timers may jump.
    */
   private static final long MAX_WAIT = Duration.ofSeconds(1).toNanos();
 
-  private final Node<?, ?> node;
+  private final Engine<?, ?> engine;
   private final ScheduledExecutorService executor;
   private final boolean ownsExecutor;
   private final Ticker ticker;
@@ -35,19 +35,19 @@ public final class NodeDriver implements AutoCloseable {
   private long timerAt;
 
   /**
-   * Runs the node on a thread that it shares with other tasks.
+   * Runs the engine on a thread that it shares with other tasks.
    *
    * @param executor a single-threaded executor that runs tasks in the order in which they become
    *     due
    */
-  public NodeDriver(Node<?, ?> node, ScheduledExecutorService executor, Ticker ticker) {
-    this(node, executor, false, ticker);
+  public NodeDriver(Engine<?, ?> engine, ScheduledExecutorService executor, Ticker ticker) {
+    this(engine, executor, false, ticker);
   }
 
-  /** Runs the node on a new thread, which {@link #close} stops. */
-  public NodeDriver(String name, Node<?, ?> node, Ticker ticker) {
+  /** Runs the engine on a new thread, which {@link #close} stops. */
+  public NodeDriver(String name, Engine<?, ?> engine, Ticker ticker) {
     this(
-        node,
+        engine,
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("node " + name).daemon().factory()),
         true,
@@ -55,12 +55,12 @@ public final class NodeDriver implements AutoCloseable {
   }
 
   private NodeDriver(
-      Node<?, ?> node, ScheduledExecutorService executor, boolean ownsExecutor, Ticker ticker) {
-    this.node = node;
+      Engine<?, ?> engine, ScheduledExecutorService executor, boolean ownsExecutor, Ticker ticker) {
+    this.engine = engine;
     this.executor = executor;
     this.ownsExecutor = ownsExecutor;
     this.ticker = ticker;
-    node.onMail(this::wake);
+    engine.onMail(this::wake);
     wake();
   }
 
@@ -76,12 +76,12 @@ public final class NodeDriver implements AutoCloseable {
 
   private void turn() {
     turnDue.set(false);
-    if (stopped || node.isHalted()) {
+    if (stopped || engine.isHalted()) {
       return;
     }
     try {
       long start = ticker.nanos();
-      node.step(start, new StepClock(() -> ticker.nanos() - start));
+      engine.step(start, new StepClock(() -> ticker.nanos() - start));
       planNextTurn();
     } catch (Throwable e) {
       halt(e);
@@ -90,14 +90,14 @@ public final class NodeDriver implements AutoCloseable {
 
   private void halt(Throwable bug) {
     LOG.log(System.Logger.Level.ERROR, "a bug in Cutline or in the application", bug);
-    node.halt(
+    engine.halt(
         HaltCause.BUG,
         "there is a bug in Cutline or in the application: " + Untrusted.line(bug.toString()));
   }
 
   /** Uses a timer even if a step is due now, so that other tasks on this thread get their turn. */
   private void planNextTurn() {
-    long at = node.hasMail() ? 0 : node.nextStep();
+    long at = engine.hasMail() ? 0 : engine.nextStep();
     if (stopped || at == Long.MAX_VALUE || (timer != null && timerAt <= at)) {
       return;
     }
@@ -116,14 +116,14 @@ public final class NodeDriver implements AutoCloseable {
   }
 
   /**
-   * Stops running the node. Waits for the current step to end, unless this method is called from
+   * Stops running the engine. Waits for the current step to end, unless this method is called from
    * within the step.
    */
   @Override
   public void close() {
     stopped = true;
     try {
-      if (!node.isNodeThread()) {
+      if (!engine.isEngineThread()) {
         // Waits even if this thread is interrupted, because the caller is about to close the store.
         CompletableFuture.runAsync(() -> {}, executor).join();
       }

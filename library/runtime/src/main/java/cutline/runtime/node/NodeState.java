@@ -51,7 +51,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that a {@link Node} holds in memory. It passes each event to the component that
+ * Everything that an {@link Engine} holds in memory. It passes each event to the component that
  * handles it, and commits their changes together. A restore replaces the whole state with a new
  * one, loaded from the store.
  */

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Information about a process, read from its store while no {@link Node} is using the store.
+ * Information about a process, read from its store while no {@link Engine} is using the store.
  *
  * @param epoch the number of restores so far
  * @param processes the names of all processes in the system
@@ -48,7 +48,7 @@ public record StoredProcess(
 
   /**
    * Returns a value that was stored with {@link NodeAccess#store}; empty if there is none. The
-   * store must not be in use by a node.
+   * store must not be in use by an engine.
    */
   public static Optional<byte[]> storedValue(Store store, String key) throws Store.StoreException {
     List<byte[]> found = new ArrayList<>();

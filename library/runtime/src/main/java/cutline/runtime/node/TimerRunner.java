@@ -17,7 +17,9 @@ final class TimerRunner<M> {
   private static final int MAX_PER_STEP = 1_000;
   private static final long RETRY_DELAY = Duration.ofSeconds(1).toNanos();
 
-  /** Once this many retries have failed in a second, the others wait, so that the node can rest. */
+  /**
+   * Once this many retries have failed in a second, the others wait, so that the engine can rest.
+   */
   private static final int MAX_FAILED_RETRIES = 1_000;
 
   private final NodeContext<?, M> context;
@@ -36,7 +38,7 @@ final class TimerRunner<M> {
   }
 
   /**
-   * Returns when to call {@link #fireDue}, in the node's time; {@code Long.MAX_VALUE} for never.
+   * Returns when to call {@link #fireDue}, in the engine's time; {@code Long.MAX_VALUE} for never.
    */
   long nextAction(long now) {
     Timer first = queue.first();

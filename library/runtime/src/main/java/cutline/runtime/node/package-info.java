@@ -1,4 +1,4 @@
-/** Runs a process: the {@code Node}, its driver, and its connections to peers and controllers. */
+/** Runs a process: the {@code Engine}, its driver, and its connections to peers and controllers. */
 @NullMarked
 package cutline.runtime.node;
 

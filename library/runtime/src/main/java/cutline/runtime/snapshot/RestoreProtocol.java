@@ -3,9 +3,9 @@ package cutline.runtime.snapshot;
 import static cutline.runtime.Invariant.check;
 
 import cutline.core.SnapshotId;
+import cutline.runtime.EngineRefusedException;
+import cutline.runtime.EngineRefusedException.Kind;
 import cutline.runtime.MalformedException;
-import cutline.runtime.RefusedException;
-import cutline.runtime.RefusedException.Kind;
 import cutline.runtime.Store;
 import cutline.runtime.StoreKey;
 import cutline.runtime.Untrusted;
@@ -213,7 +213,7 @@ public final class RestoreProtocol implements Handshakes.Restores {
   public void begin(
       String request, SnapshotId snapshot, OptionalInt tag, Duration timeout, long now) {
     if (tag.isPresent() && hasOtherTag(snapshot, tag.getAsInt())) {
-      throw new RefusedException(Kind.NOT_FOUND, otherSnapshot(snapshot));
+      throw new EngineRefusedException(Kind.NOT_FOUND, otherSnapshot(snapshot));
     }
     long deadline = now + context.totalTimeout(timeout).toNanos();
     if (local.hasRestored(request, snapshot)) {
@@ -221,14 +221,14 @@ public final class RestoreProtocol implements Handshakes.Restores {
       return;
     }
     if (successes.containsKey(request)) {
-      throw new RefusedException(
+      throw new EngineRefusedException(
           Kind.BUSY, "an earlier restore for request %s is in progress".formatted(request));
     }
     if (state instanceof State.Wanted wanted) {
       if (wanted.request().equals(request) && wanted.snapshot().equals(snapshot)) {
         return;
       }
-      throw new RefusedException(
+      throw new EngineRefusedException(
           Kind.BUSY, "a restore of snapshot %s is already planned".formatted(wanted.snapshot()));
     }
     Attempt running = attempt(state);
@@ -238,7 +238,7 @@ public final class RestoreProtocol implements Handshakes.Restores {
               || (state instanceof State.Decided decided && decided.request().equals(request)))) {
         return;
       }
-      throw new RefusedException(Kind.BUSY, PeerSet.inProgress(running.snapshot()));
+      throw new EngineRefusedException(Kind.BUSY, PeerSet.inProgress(running.snapshot()));
     }
     if (snapshots.isUndecided(snapshot)) {
       become(new State.Wanted(request, snapshot, tag, timeout, deadline));
@@ -246,7 +246,7 @@ public final class RestoreProtocol implements Handshakes.Restores {
     }
     String reason = refusalReason(snapshot, snapshots.isComplete(snapshot));
     if (reason != null) {
-      throw new RefusedException(Kind.NOT_FOUND, reason);
+      throw new EngineRefusedException(Kind.NOT_FOUND, reason);
     }
     coordinate(request, snapshot, deadline, now);
   }
@@ -387,7 +387,7 @@ public final class RestoreProtocol implements Handshakes.Restores {
       become(new State.Idle());
       try {
         begin(wanted.request(), wanted.snapshot(), wanted.tag(), wanted.timeout(), now);
-      } catch (RefusedException e) {
+      } catch (EngineRefusedException e) {
         ended(wanted.request(), e.getMessage());
       }
     } else if (wanted.deadline() <= now) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.core.SnapshotId;
-import cutline.runtime.Application;
+import cutline.runtime.EngineApplication;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Sender;
 import cutline.runtime.Store;
@@ -26,7 +26,7 @@ class ApplicationTest {
   private final Told listener = new Told();
   private int ticks;
 
-  private class Clockwork implements Application<State, Coins> {
+  private class Clockwork implements EngineApplication<State, Coins> {
 
     State state = new State(0, new TreeMap<>(), new TreeMap<>());
 
@@ -54,26 +54,27 @@ class ApplicationTest {
     }
   }
 
-  private Node<State, Coins> node(Store store) throws Store.StoreException {
-    return node(store, new Clockwork());
+  private Engine<State, Coins> engine(Store store) throws Store.StoreException {
+    return engine(store, new Clockwork());
   }
 
-  private Node<State, Coins> node(Store store, Clockwork clockwork) throws Store.StoreException {
+  private Engine<State, Coins> engine(Store store, Clockwork clockwork)
+      throws Store.StoreException {
     NodeConfig config = NodeUnderTest.config("A", 1);
-    Node<State, Coins> node =
-        new Node<>(config, clockwork, new PurseCodec(0), store, (_, _) -> {}, listener, 0);
-    node.trustState(true);
-    node.step(0);
-    return node;
+    Engine<State, Coins> engine =
+        new Engine<>(config, clockwork, new PurseCodec(0), store, (_, _) -> {}, listener, 0);
+    engine.trustState(true);
+    engine.step(0);
+    return engine;
   }
 
   @Test
   void theApplicationTicksOnTime() throws Exception {
-    Node<State, Coins> node = node(new MemoryStore());
-    node.step(6);
+    Engine<State, Coins> engine = engine(new MemoryStore());
+    engine.step(6);
     assertThat(ticks).isZero();
-    assertThat(node.nextStep()).isEqualTo(7);
-    node.step(7);
+    assertThat(engine.nextStep()).isEqualTo(7);
+    engine.step(7);
     assertThat(ticks).isOne();
   }
 
@@ -89,10 +90,10 @@ class ApplicationTest {
             sender.afterCommit(() -> told.add("five"));
           }
         };
-    node(store, clockwork).step(7);
+    engine(store, clockwork).step(7);
     assertThat(told).containsExactly("five");
     Clockwork later = new Clockwork();
-    node(store, later);
+    engine(store, later);
     assertThat(later.state.balance()).isEqualTo(5);
   }
 
@@ -107,14 +108,14 @@ class ApplicationTest {
             throw new IllegalStateException("no time");
           }
         };
-    Node<State, Coins> node = node(new MemoryStore(), clockwork);
-    node.step(7);
-    node.step(8);
+    Engine<State, Coins> engine = engine(new MemoryStore(), clockwork);
+    engine.step(7);
+    engine.step(8);
     assertThat(ticks).isOne();
     assertThat(clockwork.state.balance()).isZero();
     assertThat(listener.failures).singleElement().asString().endsWith("was undone: no time");
-    assertThat(node.nextStep()).isEqualTo(7 + 1_000_000_000);
-    node.step(node.nextStep());
+    assertThat(engine.nextStep()).isEqualTo(7 + 1_000_000_000);
+    engine.step(engine.nextStep());
     assertThat(ticks).isEqualTo(2);
   }
 
@@ -125,7 +126,7 @@ class ApplicationTest {
     SnapshotId id = new SnapshotId("B", 1, 1);
     PlayedPeer.connected(a, "C").says(marker(1, id, 0));
     PlayedPeer.connected(a, "B").says(marker(1, id, 0), prepare(2, "B.1.1", 1, id));
-    Node<State, Coins> prepared = node(a.store);
+    Engine<State, Coins> prepared = engine(a.store);
     CompletableFuture<Optional<SnapshotId>> restoring = prepared.call(NodeAccess::restoring);
     prepared.step(0);
     assertThat(restoring.resultNow()).hasValue(id);
@@ -162,19 +163,19 @@ class ApplicationTest {
   void aStateThatCannotBeReadBackFailsTheCallThatProducedIt() throws Exception {
     MemoryStore store = new MemoryStore();
     Clockwork clockwork = new Clockwork();
-    Node<State, Coins> node = node(store, clockwork);
+    Engine<State, Coins> engine = engine(store, clockwork);
     CompletableFuture<Object> call =
-        node.call(_ -> {
+        engine.call(_ -> {
           TreeMap<String, Long> sent =
               new TreeMap<>(Map.of("a name of 300 letters".repeat(15), 1L));
           clockwork.state = new State(5, sent, new TreeMap<>());
           return "done";
         });
-    node.step(1);
+    engine.step(1);
     assertThatThrownBy(call::join)
         .hasMessageContaining("Purse$State can't be written and read back: not a purse");
     assertThat(clockwork.state.balance()).isZero();
-    node(store);
+    engine(store);
   }
 
   @Test
@@ -187,9 +188,9 @@ class ApplicationTest {
 
   @Test
   void thereAreNoTicksWhileTheStateMayBeOutdated() throws Exception {
-    Node<State, Coins> node = node(new MemoryStore());
-    node.trustState(false);
-    node.step(7);
+    Engine<State, Coins> engine = engine(new MemoryStore());
+    engine.trustState(false);
+    engine.step(7);
     assertThat(ticks).isZero();
   }
 }

@@ -110,12 +110,12 @@ class BackPressureTest {
     receiver.batchEnd();
     b.step();
     assertThat(b.purse.capture().receivedFrom("A")).isEqualTo(Mailbox.BATCH);
-    assertThat(b.node.nextStep()).isEqualTo(b.now);
+    assertThat(b.engine.nextStep()).isEqualTo(b.now);
     AtomicInteger tasks = new AtomicInteger();
     for (int i = 0; i < Mailbox.BATCH; i++) {
-      b.node.post(_ -> tasks.incrementAndGet());
+      b.engine.post(_ -> tasks.incrementAndGet());
     }
-    b.node.step(b.now, new StepClock(() -> tasks.get() > 1_000 ? StepClock.TARGET + 1 : 0));
+    b.engine.step(b.now, new StepClock(() -> tasks.get() > 1_000 ? StepClock.TARGET + 1 : 0));
     assertThat(b.purse.capture().receivedFrom("A"))
         .as("tasks leave time for entries")
         .isEqualTo(2 * Mailbox.BATCH);

@@ -10,10 +10,10 @@ import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.runtime.BlockedMessage;
 import cutline.runtime.ChannelLimits;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessEvent;
 import cutline.runtime.ProcessObserver;
-import cutline.runtime.RefusedException;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import cutline.runtime.wire.Acknowledgement;
@@ -104,7 +104,8 @@ class BlockedChannelTest {
     b.says(messages(1, 1));
     node.act(() -> {
       node.purse.pay("C", 100, 0, node.access());
-      assertThatThrownBy(() -> node.access().retry("1.1")).isInstanceOf(RefusedException.class);
+      assertThatThrownBy(() -> node.access().retry("1.1"))
+          .isInstanceOf(EngineRefusedException.class);
     });
     assertThat(node.purse.capture().balance()).isEqualTo(900);
     assertThat(c.numbers()).containsExactly(1L);
@@ -117,7 +118,7 @@ class BlockedChannelTest {
     start(true).step();
     assertThat(receipts).isEmpty();
     isBroken = false;
-    start(true).node.step(0, new StepClock(() -> StepClock.TARGET + 1));
+    start(true).engine.step(0, new StepClock(() -> StepClock.TARGET + 1));
 
     assertThat(receipts).hasSize(1);
     assertThat(receipts.getFirst().inFlight()).map(SnapshotId::number).hasSize(16).startsWith(2L);
@@ -129,15 +130,15 @@ class BlockedChannelTest {
     isBroken = false;
     NodeUnderTest later = start(false);
     later.now = 1;
-    later.node.step(1, new StepClock(() -> StepClock.TARGET + 1));
+    later.engine.step(1, new StepClock(() -> StepClock.TARGET + 1));
     assertThat(delivered).hasSize(16);
-    assertThat(later.node.nextStep()).isOne();
+    assertThat(later.engine.nextStep()).isOne();
 
     PlayedPeer again = PlayedPeer.dialled(later, "C");
     again.arrive(again.hello());
     again.says(messages(1, 2));
     assertThat(delivered).hasSize(LIMIT + 2).containsSequence("C", "B", "C", "B");
-    assertThat(later.node.nextStep()).isGreaterThan(1);
+    assertThat(later.engine.nextStep()).isGreaterThan(1);
   }
 
   @Test
@@ -152,7 +153,7 @@ class BlockedChannelTest {
     assertThat(reason).startsWith("channel B→A is blocked with 40 messages");
     assertThat(node.told.warnings).containsExactly(reason);
     assertThat(node.initiate("later", TIMEOUT)).isEqualTo(new Initiation.Busy(reason));
-    assertThat(node.node.nextStep()).isGreaterThan(node.now);
+    assertThat(node.engine.nextStep()).isGreaterThan(node.now);
     assertThat(node.after(TIMEOUT).told.decisionsOn("request").getFirst().reason())
         .isEqualTo(reason);
   }

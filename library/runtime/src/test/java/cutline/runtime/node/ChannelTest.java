@@ -189,7 +189,7 @@ class ChannelTest {
     PlayedPeer b = PlayedPeer.connected(a, "B");
     b.says(Collections.nCopies(100, request).toArray(Frame[]::new));
     assertThat(b.entries()).hasSize(1);
-    assertThat(a.node.nextStep()).isEqualTo(a.now + 1);
+    assertThat(a.engine.nextStep()).isEqualTo(a.now + 1);
     for (int i = 0; i < 100; i++) {
       a.after(1);
     }

@@ -44,12 +44,12 @@ class DelayTest {
   @Test
   void aMessageLeavesWhenItIsDue() {
     pay(100);
-    assertThat(a.node.nextStep()).isEqualTo(100);
+    assertThat(a.engine.nextStep()).isEqualTo(100);
     assertThat(a.after(99)).isSameAs(a);
     assertThat(b.entries()).isEmpty();
     a.after(1);
     assertThat(b.numbers()).containsExactly(1L);
-    assertThat(a.node.nextStep()).isEqualTo(Long.MAX_VALUE);
+    assertThat(a.engine.nextStep()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
@@ -68,7 +68,7 @@ class DelayTest {
     pay(100);
     a.after(10);
     assertThat(b.numbers()).containsExactly(1L);
-    assertThat(a.node.nextStep()).isEqualTo(100);
+    assertThat(a.engine.nextStep()).isEqualTo(100);
   }
 
   @Test
@@ -137,7 +137,7 @@ class DelayTest {
     a.initiate("request", TIMEOUT);
     a.after(TIMEOUT.toNanos() + 299);
     assertThat(a.told.decisions).isEmpty();
-    assertThat(a.node.nextStep()).isEqualTo(a.now + 1);
+    assertThat(a.engine.nextStep()).isEqualTo(a.now + 1);
     a.after(1);
     assertThat(a.told.decisions).hasSize(1);
   }

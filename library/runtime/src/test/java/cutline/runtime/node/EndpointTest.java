@@ -112,7 +112,7 @@ class EndpointTest implements ControlConnection.Handler {
 
   private NodeUnderTest attachNode() {
     NodeUnderTest b = NodeUnderTest.named("B");
-    endpoint.attach(b.node);
+    endpoint.attach(b.engine);
     return b;
   }
 
@@ -206,7 +206,7 @@ class EndpointTest implements ControlConnection.Handler {
   @Test
   void aProcessMayAcceptNoControlConnections() throws MalformedException {
     Transport.Receiver stranger =
-        Endpoint.of(NodeUnderTest.named("B").node).accepted(new Answers());
+        Endpoint.of(NodeUnderTest.named("B").engine).accepted(new Answers());
     assertThatThrownBy(() -> stranger.received(control("hello")))
         .isInstanceOf(MalformedException.class);
     stranger.closed();
@@ -252,11 +252,11 @@ class EndpointTest implements ControlConnection.Handler {
   @Test
   void aStoppedNodeCountsAsNone() throws MalformedException {
     NodeUnderTest b = attachNode();
-    b.node.halt(HaltCause.BUG, "of a bug");
+    b.engine.halt(HaltCause.BUG, "of a bug");
     receiver.received(PlayedPeer.hello(Hello.newBuilder().setSystem("bank")).toByteArray());
     assertThat(answers.getFirst().getRefusal().getCode()).isEqualTo(Refusal.Code.NOT_READY);
     assertThat(closed).isTrue();
-    assertThat(b.node.mailbox().isEmpty()).isTrue();
+    assertThat(b.engine.mailbox().isEmpty()).isTrue();
   }
 
   @Test

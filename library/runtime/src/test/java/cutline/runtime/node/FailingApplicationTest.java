@@ -67,7 +67,7 @@ class FailingApplicationTest {
     State before = a.purse.capture();
     List<String> later = new ArrayList<>();
     CompletableFuture<Integer> answer =
-        a.node.call(_ -> {
+        a.engine.call(_ -> {
           a.purse.pay("B", 100, 0, a.access());
           a.access().afterCommit(() -> later.add("never"));
           throw new IllegalStateException("changed my mind");
@@ -77,7 +77,7 @@ class FailingApplicationTest {
     assertThat(a.purse.capture()).isEqualTo(before);
     assertThat(messages(b)).hasSize(1);
     assertThat(later).isEmpty();
-    assertThat(a.node.isHalted()).isFalse();
+    assertThat(a.engine.isHalted()).isFalse();
     a.initiate("request", TIMEOUT);
     assertThat(b.entries().getLast().getMarker().getMessagesBefore()).isOne();
     a.act(() -> {
@@ -113,14 +113,14 @@ class FailingApplicationTest {
               throw new IllegalStateException("nobody answers");
             }));
     assertThat(a.told.failures).containsExactly("a post-commit action failed: nobody answers");
-    assertThat(a.node.isHalted()).isFalse();
+    assertThat(a.engine.isHalted()).isFalse();
   }
 
   @Test
   void aResultIsReturnedOnceItIsDurable() {
     NodeUnderTest a = NodeUnderTest.named("A");
     CompletableFuture<Long> balance =
-        a.node.call(_ -> {
+        a.engine.call(_ -> {
           a.purse.pay("B", 100, 0, a.access());
           return a.purse.capture().balance();
         });
@@ -329,7 +329,7 @@ class FailingApplicationTest {
     NodeUnderTest a = node(new FragileStore(), forwards);
     PlayedPeer c = PlayedPeer.connected(a, "C");
     PlayedPeer.connected(a, "B").says(coins(1, 1, 5));
-    a.node.post(access -> a.purse.pay("C", 100, 0, access));
+    a.engine.post(access -> a.purse.pay("C", 100, 0, access));
     a.act(() -> a.access().retry(a.access().blockedMessages().getFirst().id()));
     assertThat(a.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE - 100L);
     assertThat(messages(c)).hasSize(1);
@@ -409,7 +409,7 @@ class FailingApplicationTest {
     b.says(coins(1, 1, 1));
     assertThat(messages(c)).hasSize(1);
     assertThat(b.heard().getLast().getAcknowledgement().getFullChannelDistance()).isEqualTo(2);
-    assertThat(a.node.nextStep()).isEqualTo(Duration.ofMillis(100).toNanos());
+    assertThat(a.engine.nextStep()).isEqualTo(Duration.ofMillis(100).toNanos());
     a.after(Duration.ofSeconds(5));
     assertThat(b.heard().getLast().getAcknowledgement().getFullChannelDistance()).isZero();
     assertThat(a.pay("C", 1)).isEmpty();

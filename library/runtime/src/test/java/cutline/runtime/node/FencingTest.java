@@ -109,7 +109,7 @@ class FencingTest extends HandshakeFixture {
     a.arrive(refusal(Code.FENCED, "a later incarnation\nof B is known"));
     c.arrive(refusal(Code.FENCED, "a later incarnation of B is known"));
     b.step();
-    assertThat(b.node.isHalted()).isTrue();
+    assertThat(b.engine.isHalted()).isTrue();
     assertThat(b.told.halts)
         .containsExactly("B stops: A's address says: a later incarnation of B is known");
     assertThat(a.isClosed()).isTrue();
@@ -137,7 +137,7 @@ class FencingTest extends HandshakeFixture {
   void aFencedProcessCommitsNothingOfItsLastStep() {
     PlayedPeer c = PlayedPeer.connected(b, "C");
     int commits = b.store.commits();
-    b.node.post(access -> b.purse.pay("A", 5, 0, access));
+    b.engine.post(access -> b.purse.pay("A", 5, 0, access));
     c.says(refusal(Code.FENCED, "a later incarnation of B is known"));
     assertThat(b.store.commits()).isEqualTo(commits);
   }
@@ -148,7 +148,7 @@ class FencingTest extends HandshakeFixture {
     b.after(Link.HELLO_TIMEOUT);
     assertThat(c.isClosed()).isTrue();
     c.says(refusal(Code.FENCED, "a later incarnation of B is known"));
-    assertThat(b.node.isHalted()).isFalse();
+    assertThat(b.engine.isHalted()).isFalse();
   }
 
   @Test
@@ -157,7 +157,7 @@ class FencingTest extends HandshakeFixture {
     PlayedPeer stranger = PlayedPeer.dials(b, "A");
     stranger.arrive(hello(greetingOfA().setSystem("other")), refusal(Code.FENCED, "stop"));
     b.step();
-    assertThat(b.node.isHalted()).isFalse();
+    assertThat(b.engine.isHalted()).isFalse();
     assertThat(stranger.isClosed()).isTrue();
     assertThat(b.told.warnings.getLast()).isEqualTo("B was refused by A's address: stop");
   }
@@ -188,9 +188,9 @@ class FencingTest extends HandshakeFixture {
     a.says(a.hello()).says(refusal(Code.CONNECTED, "another B is connected to A"));
     PlayedPeer c = PlayedPeer.connected(node, "C");
     assertThat(c.numbers()).isEmpty();
-    assertThat(node.node.nextStep()).isLessThan(Duration.ofMinutes(1).toNanos());
-    node.after(node.node.nextStep());
-    assertThat(node.node.nextStep()).isGreaterThan(node.now);
+    assertThat(node.engine.nextStep()).isLessThan(Duration.ofMinutes(1).toNanos());
+    node.after(node.engine.nextStep());
+    assertThat(node.engine.nextStep()).isGreaterThan(node.now);
     assertThat(c.numbers()).containsExactly(1L);
   }
 

@@ -85,7 +85,7 @@ class FetchKeyedStateTest extends RestoreScene {
     b.says(piece("", "", 7));
     IntStream.range(0, 8).forEach(key -> c.says(piece("" + key, "", 0)));
     c.says(piece("", "", 7));
-    assertThat(a.soon().node.nextStep()).isEqualTo(TIMEOUT.toNanos());
+    assertThat(a.soon().engine.nextStep()).isEqualTo(TIMEOUT.toNanos());
     a.after(TIMEOUT.toNanos() - a.now);
 
     assertThat(fetched.exceptionNow()).hasMessage("the keyed state of C didn't arrive in time");
@@ -121,7 +121,7 @@ class FetchKeyedStateTest extends RestoreScene {
     assertThat(c.says(asks(id, "book 7", 2)).entries()).filteredOn(Entry::hasKeyedPiece).hasSize(1);
 
     assertThat(fetch(id)).isNotDone();
-    assertThat(a.node.nextStep()).isEqualTo(a.now + 1);
+    assertThat(a.engine.nextStep()).isEqualTo(a.now + 1);
   }
 
   @Test

@@ -102,7 +102,7 @@ class FullChannelTest {
     fill(ChannelLimits.DEFAULT);
     PlayedPeer b = PlayedPeer.connected(a, "B");
     assertThat(b.entries()).hasSize(WINDOW);
-    assertThat(a.node.nextStep()).isGreaterThan(a.now);
+    assertThat(a.engine.nextStep()).isGreaterThan(a.now);
     b.says(acknowledgement(10));
     assertThat(b.entries()).hasSize(WINDOW + 10);
   }

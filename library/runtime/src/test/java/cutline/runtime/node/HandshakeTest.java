@@ -111,7 +111,7 @@ class HandshakeTest extends HandshakeFixture {
         .says(refusal(Code.WRONG_IDENTITY, "it is looking for X, but this is C"));
     assertThat(b.told.warnings)
         .containsExactly("B was refused by C's address: it is looking for X, but this is C");
-    assertThat(b.node.isHalted()).isFalse();
+    assertThat(b.engine.isHalted()).isFalse();
   }
 
   @Test
@@ -131,7 +131,7 @@ class HandshakeTest extends HandshakeFixture {
 
   @Test
   void aPeerCannotCompleteAHandshakeThatWasNotAnswered() {
-    b.node.trustState(false);
+    b.engine.trustState(false);
     PlayedPeer a = a(greetingOfA()).says(coins(1, 1, 5));
     assertThat(a.heard()).isEmpty();
     assertThat(b.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE);

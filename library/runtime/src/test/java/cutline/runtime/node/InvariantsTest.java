@@ -30,7 +30,7 @@ class InvariantsTest extends RestoreScene {
    * enum or empties a collection.
    */
   private void damage(String path, int change) throws ReflectiveOperationException {
-    Object value = a.node;
+    Object value = a.engine;
     for (String name : ("state." + path.replace("B.", "peers.peers.0.")).split("\\.", -1)) {
       value =
           switch (value) {
@@ -67,7 +67,7 @@ class InvariantsTest extends RestoreScene {
     int commits = a.store.commits();
     int frames = b.heard().size();
 
-    assertThatThrownBy(() -> a.node.step(a.now))
+    assertThatThrownBy(() -> a.engine.step(a.now))
         .isInstanceOf(AssertionError.class)
         .hasMessageStartingWith("broken invariant: ")
         .hasMessageContaining(claim);
@@ -86,7 +86,7 @@ class InvariantsTest extends RestoreScene {
   })
   void aDamagedLogIsNeverCommitted(String path, int change, String claim) throws Exception {
     damage(path, change);
-    a.node.post(access -> a.purse.pay("B", 1, 0, access));
+    a.engine.post(access -> a.purse.pay("B", 1, 0, access));
 
     assertStopsBeforeItCommits(claim);
   }
@@ -177,7 +177,7 @@ class InvariantsTest extends RestoreScene {
     c.says(coins(4, 2, Purse.TOO_MANY), marker(5, new SnapshotId("C", 1, 1), 2));
     damage(path, change);
 
-    assertThatThrownBy(a.node::checkInvariants).hasMessageContaining(claim);
+    assertThatThrownBy(a.engine::checkInvariants).hasMessageContaining(claim);
   }
 
   @Test

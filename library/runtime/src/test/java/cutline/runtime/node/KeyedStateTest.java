@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
-import cutline.runtime.Application;
+import cutline.runtime.EngineApplication;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.NodeConfig;
@@ -49,11 +49,11 @@ class KeyedStateTest {
   private final FragileStore store = new FragileStore();
   private final Texts codec = new Texts();
   private final List<String> failures = new ArrayList<>();
-  private Node<String, String> node = start();
+  private Engine<String, String> engine = start();
   private int requests;
 
   /** An application that ignores messages, and a codec that counts its work. */
-  static class Texts implements Application<String, String>, MessageCodec<String, String> {
+  static class Texts implements EngineApplication<String, String>, MessageCodec<String, String> {
     int encodings;
     int decodings;
     boolean skipsRoundTripCheck;
@@ -133,7 +133,7 @@ class KeyedStateTest {
     }
   }
 
-  private Node<String, String> start() {
+  private Engine<String, String> start() {
     NodeConfig config = NodeConfig.of("book", "A", World.complete("A"), () -> 1);
     NodeListener<String, String> listener =
         new NodeListener<>() {
@@ -148,15 +148,15 @@ class KeyedStateTest {
           }
         };
     try {
-      return new Node<>(config, codec, codec, store, (_, _) -> {}, listener, 0);
+      return new Engine<>(config, codec, codec, store, (_, _) -> {}, listener, 0);
     } catch (Store.StoreException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
   }
 
   private <T> T call(Function<NodeAccess<String, String>, T> action) {
-    CompletableFuture<T> result = node.call(action);
-    node.step(0);
+    CompletableFuture<T> result = engine.call(action);
+    engine.step(0);
     assertThat(result).isDone();
     return result.join();
   }
@@ -186,7 +186,7 @@ class KeyedStateTest {
   /** Fetches the entries of a snapshot, and runs an action after each piece. */
   private SortedMap<String, String> fetch(SnapshotId id, Runnable meanwhile) throws Exception {
     CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
-    node.post(access -> access.fetchKeyedState(id, TIMEOUT, fetched));
+    engine.post(access -> access.fetchKeyedState(id, TIMEOUT, fetched));
     while (!fetched.isDone()) {
       meanwhile.run();
     }
@@ -232,7 +232,7 @@ class KeyedStateTest {
           call(access -> access.restorable().stream().map(TaggedId::id).toList());
       SnapshotId any = restorable.get(random.nextInt(restorable.size()));
       switch (random.nextInt(10)) {
-        case 0 -> node = start();
+        case 0 -> engine = start();
         case 1, 2 -> cuts.put(snapshot(), new TreeMap<>(model));
         case 3 -> assertThat(fetch(any, edit)).isEqualTo(cuts.get(any));
         case 4 -> {
@@ -264,7 +264,7 @@ class KeyedStateTest {
       return value.append(", modified");
     });
     call(access -> access.keyedState("book", Note.class).values().iterator().next().append("!"));
-    node = start();
+    engine = start();
     assertThat(entries()).containsEntry("a", "put, modified!");
   }
 
@@ -319,7 +319,7 @@ class KeyedStateTest {
         call(access -> access.restorable().stream().map(TaggedId::id).toList());
     assertThat(restorable).isEqualTo(ids.subList(1, 17));
     assertThat(failures).isEmpty();
-    assertThatThrownBy(() -> fetch(ids.getFirst(), () -> node.step(0)))
+    assertThatThrownBy(() -> fetch(ids.getFirst(), () -> engine.step(0)))
         .hasRootCauseMessage(
             "A can't send its keyed state: too many later snapshots have been taken");
   }
@@ -331,7 +331,7 @@ class KeyedStateTest {
     List<SnapshotId> ids = Stream.generate(this::snapshot).limit(16).toList();
     change(map -> IntStream.range(0, 100_002).forEach(key -> map.put("job " + key, "")));
     change(map -> map.keySet().removeIf(key -> key.startsWith("job")));
-    node = start();
+    engine = start();
     List<SnapshotId> restorable =
         call(access -> access.restorable().stream().map(TaggedId::id).toList());
     assertThat(restorable).isEqualTo(ids.subList(1, 16));
@@ -344,7 +344,7 @@ class KeyedStateTest {
   @Test
   void failedCallsAreUndoneEvenWithoutTheRoundTripCheck() {
     codec.skipsRoundTripCheck = true;
-    node = start();
+    engine = start();
     codec.decodings = 0;
     change(map -> {
       codec.state = "kept";
@@ -366,7 +366,7 @@ class KeyedStateTest {
   void aChangeOfAnImmutableStateIsSaved() {
     change(_ -> codec.state = "changed");
     codec.state = "lost in a crash";
-    node = start();
+    engine = start();
     assertThat(codec.state).isEqualTo("changed");
   }
 

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import cutline.core.SnapshotResult;
 import cutline.core.Topology;
-import cutline.runtime.Application;
 import cutline.runtime.DecidedSnapshot;
 import cutline.runtime.DueTime;
+import cutline.runtime.EngineApplication;
 import cutline.runtime.HaltCause;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
@@ -44,7 +44,7 @@ class NodeDriverTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private static final class Spender implements Application<State, Coins> {
+  private static final class Spender implements EngineApplication<State, Coins> {
     private final Purse purse = new Purse(World.SHARE, Purse.Habit.KEEP);
     private final List<String> others;
     private volatile boolean spending = true;
@@ -87,7 +87,7 @@ class NodeDriverTest {
   private final Topology topology = World.complete("A", "B", "C");
   private final Ticker ticker = Ticker.system();
   private final Map<String, Spender> spenders = new LinkedHashMap<>();
-  private final Map<String, Node<State, Coins>> nodes = new LinkedHashMap<>();
+  private final Map<String, Engine<State, Coins>> engines = new LinkedHashMap<>();
   private final List<NodeDriver> drivers = new ArrayList<>();
   private final BlockingQueue<SnapshotResult<State, Coins>> decided = new LinkedBlockingQueue<>();
   private final List<String> halts = new CopyOnWriteArrayList<>();
@@ -104,15 +104,15 @@ class NodeDriverTest {
     }
   }
 
-  private Node<State, Coins> node(String name, Application<State, Coins> application) {
-    return node(name, topology, application);
+  private Engine<State, Coins> engine(String name, EngineApplication<State, Coins> application) {
+    return engine(name, topology, application);
   }
 
-  private Node<State, Coins> node(
-      String name, Topology within, Application<State, Coins> application) {
+  private Engine<State, Coins> engine(
+      String name, Topology within, EngineApplication<State, Coins> application) {
     try {
-      Node<State, Coins> node =
-          new Node<>(
+      Engine<State, Coins> engine =
+          new Engine<>(
               NodeConfig.of("bank", name, within, () -> name.hashCode()),
               application,
               new PurseCodec(0),
@@ -120,29 +120,29 @@ class NodeDriverTest {
               network.transport(name),
               new Listener(),
               ticker.nanos());
-      network.listen(name, Endpoint.of(node));
-      return node;
+      network.listen(name, Endpoint.of(engine));
+      return engine;
     } catch (Store.StoreException e) {
       throw new AssertionError(e);
     }
   }
 
   private void start() {
-    start((name, node) -> new NodeDriver(name, node, ticker));
+    start((name, engine) -> new NodeDriver(name, engine, ticker));
   }
 
-  private void start(BiFunction<String, Node<State, Coins>, NodeDriver> driver) {
+  private void start(BiFunction<String, Engine<State, Coins>, NodeDriver> driver) {
     for (String name : topology.names()) {
       Spender spender = new Spender(topology, name);
       spenders.put(name, spender);
-      Node<State, Coins> node = node(name, spender);
-      nodes.put(name, node);
-      drivers.add(driver.apply(name, node));
+      Engine<State, Coins> engine = engine(name, spender);
+      engines.put(name, engine);
+      drivers.add(driver.apply(name, engine));
     }
   }
 
-  private Node<State, Coins> node(String name) {
-    return Objects.requireNonNull(nodes.get(name));
+  private Engine<State, Coins> engine(String name) {
+    return Objects.requireNonNull(engines.get(name));
   }
 
   @BeforeEach
@@ -165,7 +165,7 @@ class NodeDriverTest {
   @Test
   void nodesMayShareAThread() throws InterruptedException {
     try (ScheduledExecutorService shared = Executors.newSingleThreadScheduledExecutor()) {
-      start((_, node) -> new NodeDriver(node, shared, ticker));
+      start((_, engine) -> new NodeDriver(engine, shared, ticker));
       demandExactSnapshots();
       drivers.forEach(NodeDriver::close);
       assertThat(shared.isShutdown()).isFalse();
@@ -179,9 +179,9 @@ class NodeDriverTest {
       if (round % 10 == 5) {
         network.cut("A", "B");
       }
-      Node<State, Coins> node = node(topology.name(round % 3));
+      Engine<State, Coins> engine = engine(topology.name(round % 3));
       String request = "request " + round;
-      node.post(access -> access.initiate(request, TIMEOUT));
+      engine.post(access -> access.initiate(request, TIMEOUT));
       SnapshotResult<State, Coins> snapshot = decided.poll(20, TimeUnit.SECONDS);
       assertThat(snapshot).isNotNull();
       audit.exact(snapshot);
@@ -191,9 +191,9 @@ class NodeDriverTest {
     assertThat(halts).isEmpty();
   }
 
-  private static void awaitTurn(Node<State, Coins> node) throws InterruptedException {
+  private static void awaitTurn(Engine<State, Coins> engine) throws InterruptedException {
     CountDownLatch done = new CountDownLatch(1);
-    node.post(_ -> done.countDown());
+    engine.post(_ -> done.countDown());
     assertThat(done.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
@@ -215,8 +215,8 @@ class NodeDriverTest {
           }
         };
     NodeConfig config = NodeConfig.of("diary", "A", World.complete("A"), () -> 1);
-    var node =
-        new Node<>(
+    var engine =
+        new Engine<>(
             config,
             diary,
             diary,
@@ -225,8 +225,9 @@ class NodeDriverTest {
             new NodeListener<String, String>() {},
             0);
     try (var executor = Executors.newSingleThreadScheduledExecutor();
-        var _ = new NodeDriver(node, executor, ticker)) {
-      node.call(access ->
+        var _ = new NodeDriver(engine, executor, ticker)) {
+      engine
+          .call(access ->
               "" + access.keyedState(DueTime.MAP, DueTime.class).put("t", new DueTime(year)))
           .get();
       executor.submit(() -> clock.set(year)).get(); // After the driver has planned its next turn.
@@ -236,30 +237,30 @@ class NodeDriverTest {
 
   @Test
   void nothingRunsAfterTheClose() throws InterruptedException {
-    Node<State, Coins> node = node("A", new Spender(topology, "A"));
+    Engine<State, Coins> engine = engine("A", new Spender(topology, "A"));
     AtomicInteger late = new AtomicInteger();
-    NodeDriver driver = new NodeDriver("A", node, ticker);
-    awaitTurn(node);
+    NodeDriver driver = new NodeDriver("A", engine, ticker);
+    awaitTurn(engine);
     driver.close();
-    node.post(_ -> late.incrementAndGet());
+    engine.post(_ -> late.incrementAndGet());
     assertThat(late).hasValue(0);
   }
 
   @Test
   void aNodeMayCloseItsOwnDriver() throws InterruptedException {
-    Node<State, Coins> node = node("A", new Spender(topology, "A"));
-    NodeDriver driver = new NodeDriver("A", node, ticker);
+    Engine<State, Coins> engine = engine("A", new Spender(topology, "A"));
+    NodeDriver driver = new NodeDriver("A", engine, ticker);
     CountDownLatch closed = new CountDownLatch(1);
-    node.post(_ -> {
+    engine.post(_ -> {
       driver.close();
       closed.countDown();
     });
     assertThat(closed.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     driver.close();
-    assertThat(node.isHalted()).isFalse();
+    assertThat(engine.isHalted()).isFalse();
   }
 
-  private static final class Clockwork implements Application<State, Coins> {
+  private static final class Clockwork implements EngineApplication<State, Coins> {
     private final Purse purse = new Purse(World.SHARE, Purse.Habit.KEEP);
     private final CountDownLatch ticks = new CountDownLatch(50);
     private long next;
@@ -292,29 +293,29 @@ class NodeDriverTest {
   @Test
   void timeAloneDrivesANode() throws InterruptedException {
     Clockwork clockwork = new Clockwork();
-    drivers.add(new NodeDriver("A", node("A", World.complete("A"), clockwork), ticker));
+    drivers.add(new NodeDriver("A", engine("A", World.complete("A"), clockwork), ticker));
     assertThat(clockwork.ticks.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
   void aWaitingNodeWakesUpForPostedActions() throws InterruptedException {
-    // With peers, the node would also wake up to dial them.
-    Node<State, Coins> node = node("A", World.complete("A"), new Purse(0, Purse.Habit.KEEP));
-    drivers.add(new NodeDriver("A", node, ticker));
+    // With peers, the engine would also wake up to dial them.
+    Engine<State, Coins> engine = engine("A", World.complete("A"), new Purse(0, Purse.Habit.KEEP));
+    drivers.add(new NodeDriver("A", engine, ticker));
     for (int i = 0; i < 100; i++) {
-      awaitTurn(node);
+      awaitTurn(engine);
     }
   }
 
   @Test
   void aBugHaltsTheNodeWithASentence() {
-    Node<State, Coins> node = node("A", new Spender(topology, "A"));
-    drivers.add(new NodeDriver("A", node, ticker));
-    node.post(_ -> {
+    Engine<State, Coins> engine = engine("A", new Spender(topology, "A"));
+    drivers.add(new NodeDriver("A", engine, ticker));
+    engine.post(_ -> {
       throw new AssertionError("no coins\nleft");
     });
     await().atMost(TIMEOUT).until(() -> !halts.isEmpty());
-    assertThat(node.isHalted()).isTrue();
+    assertThat(engine.isHalted()).isTrue();
     assertThat(halts)
         .containsExactly(
             "A stops: there is a bug in Cutline or in the application:"
@@ -324,13 +325,13 @@ class NodeDriverTest {
   @Test
   void aBugStopsNoOtherNode() throws InterruptedException {
     start();
-    node("A")
+    engine("A")
         .post(_ -> {
           throw new AssertionError("a bug");
         });
     await().atMost(TIMEOUT).until(() -> !halts.isEmpty());
-    awaitTurn(node("B"));
-    awaitTurn(node("C"));
+    awaitTurn(engine("B"));
+    awaitTurn(engine("C"));
     assertThat(halts).hasSize(1);
   }
 }

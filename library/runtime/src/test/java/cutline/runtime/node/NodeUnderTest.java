@@ -7,9 +7,9 @@ import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.ChannelLimits;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.ProcessObserver;
-import cutline.runtime.RefusedException;
 import cutline.runtime.SnapshotLimits;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a single node. The test controls the time, and plays the node's peers with {@link
+ * Runs a single engine. The test controls the time, and plays the engine's peers with {@link
  * PlayedPeer}.
  */
 final class NodeUnderTest {
@@ -40,7 +40,7 @@ final class NodeUnderTest {
   final FragileStore store;
   final Told told = new Told();
   final Purse purse;
-  final Node<State, Coins> node;
+  final Engine<State, Coins> engine;
   private @Nullable NodeAccess<State, Coins> access;
   final Endpoint endpoint;
   private final Map<String, Transport.Dialer> dials = new LinkedHashMap<>();
@@ -61,7 +61,7 @@ final class NodeUnderTest {
       FragileStore store,
       @Nullable ProcessObserver<State, Coins> observer,
       Purse.Habit habit) {
-    this(config, store, observer, habit, node -> node.trustState(true));
+    this(config, store, observer, habit, engine -> engine.trustState(true));
   }
 
   private NodeUnderTest(
@@ -69,7 +69,7 @@ final class NodeUnderTest {
       FragileStore store,
       @Nullable ProcessObserver<State, Coins> observer,
       Purse.Habit habit,
-      Consumer<Node<State, Coins>> prepare) {
+      Consumer<Engine<State, Coins>> prepare) {
     told.observer = observer;
     this.name = config.name();
     this.store = store;
@@ -79,20 +79,20 @@ final class NodeUnderTest {
             habit,
             from -> config.topology().channels().get(new Channel(from, name)) == ChannelOrder.FIFO);
     try {
-      this.node = new Node<>(config, purse, new PurseCodec(0), store, dials::put, told, now);
-      prepare.accept(node);
-      node.post(given -> access = given);
+      this.engine = new Engine<>(config, purse, new PurseCodec(0), store, dials::put, told, now);
+      prepare.accept(engine);
+      engine.post(given -> access = given);
     } catch (Store.StoreException e) {
       throw new AssertionError(e);
     }
-    this.endpoint = Endpoint.of(node);
+    this.endpoint = Endpoint.of(engine);
   }
 
   static NodeUnderTest named(String name) {
     return new NodeUnderTest(config(name, 1), new FragileStore()).step();
   }
 
-  /** Returns a node that compares its state with its peers' first, as a real one does. */
+  /** Returns an engine that compares its state with its peers' first, as a real one does. */
   static NodeUnderTest distrustful(String name) {
     return new NodeUnderTest(config(name, 1), new FragileStore(), null, Purse.Habit.KEEP, _ -> {})
         .step();
@@ -136,11 +136,11 @@ final class NodeUnderTest {
   }
 
   NodeUnderTest step() {
-    node.step(now);
+    engine.step(now);
     steps++;
     // Filling a channel takes 65,536 steps, and each check reads the whole channel.
     if (steps < 1_000 || steps % 1_000 == 0) {
-      node.checkInvariants();
+      engine.checkInvariants();
     }
     return this;
   }
@@ -176,7 +176,7 @@ final class NodeUnderTest {
   }
 
   NodeUnderTest act(Runnable action) {
-    node.post(_ -> action.run());
+    engine.post(_ -> action.run());
     return step();
   }
 
@@ -192,7 +192,7 @@ final class NodeUnderTest {
       try {
         access().restore(request, snapshot, timeout);
         result.add(Optional.empty());
-      } catch (RefusedException e) {
+      } catch (EngineRefusedException e) {
         result.add(Optional.of(e.sentence()));
       }
     });

@@ -32,7 +32,7 @@ class ObserverTest {
   private final class ObservedNode {
 
     final Purse purse = new Purse(100, Purse.Habit.KEEP, _ -> true);
-    final Node<State, Coins> node;
+    final Engine<State, Coins> engine;
 
     ObservedNode(boolean observed, Store in) throws Store.StoreException {
       Told listener = new Told();
@@ -40,8 +40,8 @@ class ObserverTest {
         listener.observer =
             (number, event) -> told.add(number + " " + event.getClass().getSimpleName());
       }
-      node =
-          new Node<>(
+      engine =
+          new Engine<>(
               new NodeConfig(
                   "bank",
                   "A",
@@ -56,22 +56,22 @@ class ObserverTest {
               (peer, dialer) -> {},
               listener,
               0);
-      node.step(++lastCommit);
+      engine.step(++lastCommit);
     }
 
     ObservedNode pay(int times) {
-      node.post(access -> {
+      engine.post(access -> {
         for (int time = 0; time < times; time++) {
           assertThat(purse.pay("B", 1, 0, access)).isEmpty();
         }
       });
-      node.step(++lastCommit);
+      engine.step(++lastCommit);
       return this;
     }
 
     ObservedNode snapshot() {
-      node.post(access -> access.initiate("request", Duration.ofDays(1)));
-      node.step(++lastCommit);
+      engine.post(access -> access.initiate("request", Duration.ofDays(1)));
+      engine.step(++lastCommit);
       return this;
     }
   }
@@ -165,16 +165,16 @@ class ObserverTest {
   void aWatcherIsToldFromThenOn() throws Exception {
     List<String> seen = new ArrayList<>();
     ObservedNode running = new ObservedNode(true, store).pay(1);
-    running.node.post(
+    running.engine.post(
         access -> access.observe(event -> seen.add(event.getClass().getSimpleName())));
     running.pay(1).snapshot();
-    running.node.post(access -> access.observe(null));
+    running.engine.post(access -> access.observe(null));
     running.pay(1);
     assertThat(seen).containsExactly("Sent", "StateRecorded", "MarkerSent");
     assertThat(told)
         .containsExactly("1 Sent", "2 Sent", "3 StateRecorded", "4 MarkerSent", "5 Sent");
     ObservedNode unobserved = new ObservedNode(false, new MemoryStore());
-    unobserved.node.post(access -> access.observe(event -> seen.add(event.toString())));
+    unobserved.engine.post(access -> access.observe(event -> seen.add(event.toString())));
     unobserved.pay(2);
     assertThat(seen).hasSize(5).last().asString().startsWith("Sent[to=B, id=0.2,");
   }
@@ -251,7 +251,7 @@ class ObserverTest {
   @Test
   void anUndoneCallLeavesNoGapInTheNumbers() throws Exception {
     ObservedNode running = new ObservedNode(true, store).pay(1);
-    running.node.post(access -> {
+    running.engine.post(access -> {
       running.purse.pay("B", 1, 0, access);
       throw new IllegalStateException("undo this");
     });

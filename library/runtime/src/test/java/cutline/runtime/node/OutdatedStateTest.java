@@ -106,7 +106,7 @@ class OutdatedStateTest extends HandshakeFixture {
     NodeUnderTest late = NodeUnderTest.distrustful("B");
     late.pay("C", 5);
     PlayedPeer c = PlayedPeer.connected(late, "C");
-    assertThat(late.node.nextStep()).isEqualTo(Handshakes.COMPARISON_TIMEOUT);
+    assertThat(late.engine.nextStep()).isEqualTo(Handshakes.COMPARISON_TIMEOUT);
     late.after(Handshakes.COMPARISON_TIMEOUT);
     assertThat(c.numbers()).containsExactly(1L);
   }
@@ -117,7 +117,7 @@ class OutdatedStateTest extends HandshakeFixture {
     old.pay("B", 5);
     PlayedPeer b = PlayedPeer.connected(old, "B");
     PlayedPeer c = PlayedPeer.accepts(old, "C");
-    assertThat(old.after(Handshakes.COMPARISON_TIMEOUT).node.nextStep()).isGreaterThan(old.now);
+    assertThat(old.after(Handshakes.COMPARISON_TIMEOUT).engine.nextStep()).isGreaterThan(old.now);
     old.after(Link.HELLO_TIMEOUT - 1 - old.now);
     assertThat(b.numbers()).isEmpty();
     c.says(refusal(Code.OUTDATED, "we have received more"));
@@ -174,7 +174,7 @@ class OutdatedStateTest extends HandshakeFixture {
   @Test
   void entriesThatAreNotDurableCannotHaveBeenReceived() {
     PlayedPeer a = PlayedPeer.dials(b, "A");
-    b.node.post(_ -> b.purse.pay("A", 5, 0, b.access()));
+    b.engine.post(_ -> b.purse.pay("A", 5, 0, b.access()));
     a.says(hello(a.greeting().setReceived(1)));
     assertThat(a.refusalHeard().map(Refusal::getCode)).contains(Code.LOG_MISMATCH);
   }

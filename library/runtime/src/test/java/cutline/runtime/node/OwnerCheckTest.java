@@ -46,10 +46,10 @@ class OwnerCheckTest {
     public void close() {}
   }
 
-  private Node<String, String> start() throws Exception {
+  private Engine<String, String> start() throws Exception {
     NodeConfig config = NodeConfig.of("system", "A", World.complete("A"), () -> 1);
     var node =
-        new Node<>(
+        new Engine<>(
             config,
             application,
             application,

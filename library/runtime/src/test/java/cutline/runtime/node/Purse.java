@@ -1,7 +1,7 @@
 package cutline.runtime.node;
 
-import cutline.runtime.Application;
-import cutline.runtime.RefusedException;
+import cutline.runtime.EngineApplication;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.Sender;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * Holds coins, and counts the messages that it sends and receives on each channel. Any lost,
  * duplicated or reordered message therefore leads to a wrong state.
  */
-final class Purse implements Application<Purse.State, Purse.Coins> {
+final class Purse implements EngineApplication<Purse.State, Purse.Coins> {
 
   /**
    * A message that transfers coins.
@@ -79,7 +79,7 @@ final class Purse implements Application<Purse.State, Purse.Coins> {
     long number = state.sentTo(to) + 1;
     try {
       sender.send(to, new Coins(number, amount, padding));
-    } catch (RefusedException e) {
+    } catch (EngineRefusedException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }
     state =

@@ -54,7 +54,7 @@ class RecoveryTest {
   }
 
   private static void restart(FragileStore store) throws Store.StoreException {
-    new Node<>(
+    new Engine<>(
         NodeUnderTest.config("A", 2),
         new Purse(0, Purse.Habit.KEEP),
         new PurseCodec(0),

@@ -28,7 +28,7 @@ class RedialTest extends HandshakeFixture {
     for (int attempt = 0; attempt < 100; attempt++) {
       b.takeDial("C").failed(DialFailure.absent("connection refused"));
       b.step();
-      assertThat(b.node.nextStep()).isEqualTo(b.now + wait);
+      assertThat(b.engine.nextStep()).isEqualTo(b.now + wait);
       b.after(wait - 1);
       assertThat(b.isDialling("C")).isFalse();
       b.after(1);
@@ -46,7 +46,7 @@ class RedialTest extends HandshakeFixture {
     }
     PlayedPeer.connected(b, "C").says(PlayedPeer.coins(1, 1, 10)).close();
     b.step();
-    assertThat(b.node.nextStep()).isEqualTo(b.now + Link.MIN_REDIAL_DELAY);
+    assertThat(b.engine.nextStep()).isEqualTo(b.now + Link.MIN_REDIAL_DELAY);
   }
 
   @Test
@@ -57,13 +57,13 @@ class RedialTest extends HandshakeFixture {
     }
     PlayedPeer.connected(b, "C").says(PlayedPeer.coins(2, 2, 10)).close();
     b.step();
-    assertThat(b.node.nextStep()).isEqualTo(b.now + Link.MAX_REDIAL_DELAY);
+    assertThat(b.engine.nextStep()).isEqualTo(b.now + Link.MAX_REDIAL_DELAY);
   }
 
   @Test
   void aPeerThatDoesNotAnswerAHelloIsDisconnected() {
     PlayedPeer c = PlayedPeer.accepts(b, "C");
-    assertThat(b.node.nextStep()).isEqualTo(Link.HELLO_TIMEOUT);
+    assertThat(b.engine.nextStep()).isEqualTo(Link.HELLO_TIMEOUT);
     b.after(Link.HELLO_TIMEOUT - 1);
     assertThat(c.isClosed()).isFalse();
     b.after(1);

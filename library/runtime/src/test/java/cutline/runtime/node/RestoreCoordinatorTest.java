@@ -92,7 +92,7 @@ class RestoreCoordinatorTest extends RestoreScene {
   @Test
   void successIsReportedAtTheDeadlineIfAPeerIsOffline() {
     restoreFirst();
-    assertThat(a.node.nextStep()).isLessThanOrEqualTo(a.now + TIMEOUT.toNanos());
+    assertThat(a.engine.nextStep()).isLessThanOrEqualTo(a.now + TIMEOUT.toNanos());
     a.after(TIMEOUT.minusNanos(1));
     assertThat(a.told.restoreEnds).isEmpty();
     a.after(Duration.ofNanos(1));
@@ -252,7 +252,7 @@ class RestoreCoordinatorTest extends RestoreScene {
     a.soon().restore("back", FIRST, TIMEOUT);
     long deadline = a.now + TIMEOUT.toNanos();
     b.says(vote(3, ATTEMPT, ""));
-    assertThat(a.soon().node.nextStep()).isEqualTo(deadline);
+    assertThat(a.soon().engine.nextStep()).isEqualTo(deadline);
     a.after(TIMEOUT);
     assertThat(a.told.restoreEnds).containsExactly(new RestoreEnd("back", "no answer from C"));
     assertThat(heardAbort(b)).isTrue();

@@ -109,7 +109,7 @@ class RestoredEpochTest extends RestoreScene {
   }
 
   private void handleOneByOne() {
-    a.node.mailbox().drain().forEach(event -> a.node.step(a.now, List.of(event)));
+    a.engine.mailbox().drain().forEach(event -> a.engine.step(a.now, List.of(event)));
     a.step();
   }
 
@@ -142,7 +142,7 @@ class RestoredEpochTest extends RestoreScene {
     c.arrive(PlayedPeer.refusal(Refusal.Code.FENCED, "too old"));
     handleOneByOne();
     assertThat(a.access().epoch()).isOne();
-    assertThat(a.node.isHalted()).isFalse();
+    assertThat(a.engine.isHalted()).isFalse();
   }
 
   @Test

@@ -20,7 +20,7 @@ class SlowApplicationTest {
 
   private void slowStep() {
     long before = received();
-    b.node.step(b.now, new StepClock(() -> (received() - before) * SLOW));
+    b.engine.step(b.now, new StepClock(() -> (received() - before) * SLOW));
     b.now += SLOW;
   }
 
@@ -30,8 +30,8 @@ class SlowApplicationTest {
     PlayedPeer.connected(b, "C");
     AtomicInteger tasks = new AtomicInteger();
     a.arrive(coins(1, 1, 1), coins(2, 2, 1), coins(3, 3, 1));
-    b.node.post(_ -> tasks.incrementAndGet());
-    b.node.post(_ -> tasks.incrementAndGet());
+    b.engine.post(_ -> tasks.incrementAndGet());
+    b.engine.post(_ -> tasks.incrementAndGet());
 
     slowStep();
     assertThat(received()).isEqualTo(1);
@@ -50,7 +50,7 @@ class SlowApplicationTest {
     PlayedPeer.connected(b, "A");
     assertThat(b.access().isConnected("A")).isTrue();
     assertThat(received()).isEqualTo(1);
-    assertThat(b.node.nextStep()).isEqualTo(b.now + 2 * Link.MAX_REDIAL_DELAY);
+    assertThat(b.engine.nextStep()).isEqualTo(b.now + 2 * Link.MAX_REDIAL_DELAY);
 
     b.after(2 * Link.MAX_REDIAL_DELAY);
     assertThat(received()).isEqualTo(2);

@@ -96,7 +96,7 @@ class SnapshotInitiatorTest extends SnapshotScene {
     b.says(marker(1, FIRST, 0), report(2, FIRST, local(7, "A", "C")));
     a.after(TIMEOUT.minusNanos(1));
     assertThat(a.told.decisions).isEmpty();
-    assertThat(a.node.nextStep()).isEqualTo(TIMEOUT.toNanos());
+    assertThat(a.engine.nextStep()).isEqualTo(TIMEOUT.toNanos());
     a.after(1);
     SnapshotResult<State, Coins> snapshot = onlyDecision();
     assertThat(snapshot.status()).isEqualTo(SnapshotStatus.INCOMPLETE);

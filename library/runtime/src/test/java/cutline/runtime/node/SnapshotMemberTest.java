@@ -40,7 +40,7 @@ class SnapshotMemberTest extends SnapshotScene {
     b.says(marker(1, OF_B, 0));
     a.after(Duration.ofDays(1).minusNanos(1));
     assertThat(a.access().openSnapshots()).hasSize(1);
-    assertThat(a.node.nextStep()).isEqualTo(a.now + 1);
+    assertThat(a.engine.nextStep()).isEqualTo(a.now + 1);
     a.after(1);
     assertThat(a.access().openSnapshots()).isEmpty();
     assertThat(a.store.count("recording ")).isZero();

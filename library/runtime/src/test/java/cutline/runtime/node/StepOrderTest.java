@@ -89,11 +89,11 @@ class StepOrderTest {
     assertThat(b.entries()).hasSize(2);
     assertThat(b.acknowledgements()).containsExactly(1L);
     assertThat(c.acknowledgements()).isEmpty();
-    assertThat(one.node.nextStep()).isEqualTo(one.now + Peer.MARKER_ACKNOWLEDGEMENT_DELAY);
+    assertThat(one.engine.nextStep()).isEqualTo(one.now + Peer.MARKER_ACKNOWLEDGEMENT_DELAY);
     one.after(Peer.MARKER_ACKNOWLEDGEMENT_DELAY);
     assertThat(c.acknowledgements()).containsExactly(1L);
     assertThat(d.acknowledgements()).containsExactly(1L);
-    assertThat(one.node.nextStep()).isGreaterThan(one.now);
+    assertThat(one.engine.nextStep()).isGreaterThan(one.now);
   }
 
   @Test
@@ -116,23 +116,23 @@ class StepOrderTest {
     one.after(Duration.ofMillis(15));
     assertThat(one.store.commits()).isEqualTo(commits);
     assertThat(events).isEmpty();
-    assertThat(one.node.nextStep() - one.now).isEqualTo(Duration.ofMillis(5).toNanos());
+    assertThat(one.engine.nextStep() - one.now).isEqualTo(Duration.ofMillis(5).toNanos());
 
     one.after(Duration.ofMillis(5));
     assertThat(one.store.commits()).isEqualTo(commits + 1);
     assertThat(events).hasAtLeastOneElementOfType(ProcessEvent.MarkerReceived.class);
-    assertThat(one.node.nextStep()).isGreaterThan(one.now);
+    assertThat(one.engine.nextStep()).isGreaterThan(one.now);
   }
 
   @Test
   void aStepRunsMoreTasksWhileItHasTime() {
     AtomicInteger done = new AtomicInteger();
     for (int i = 0; i < 2 * Mailbox.BATCH; i++) {
-      a.node.post(_ -> done.incrementAndGet());
+      a.engine.post(_ -> done.incrementAndGet());
     }
-    a.node.step(a.now, new StepClock(() -> StepClock.TARGET + 1));
+    a.engine.step(a.now, new StepClock(() -> StepClock.TARGET + 1));
     assertThat(done.getAndSet(0)).isEqualTo(256);
-    a.node.step(a.now, StepClock.NONE);
+    a.engine.step(a.now, StepClock.NONE);
     assertThat(done).hasValue(Mailbox.BATCH);
   }
 
@@ -199,7 +199,7 @@ class StepOrderTest {
     assertThat(order).isEmpty();
     assertThat(b.isClosed()).isTrue();
     assertThat(c.isClosed()).isTrue();
-    assertThat(a.node.isHalted()).isTrue();
+    assertThat(a.engine.isHalted()).isTrue();
     assertThat(a.told.halts)
         .containsExactly("A stops: its state could not be made durable: the disk is full");
   }

@@ -31,7 +31,7 @@ class SystemTest {
     world.runUntil(0);
     List<SnapshotResult<State, Coins>> snapshots = world.audit();
     assertThat(snapshots.getFirst().channels()).isEmpty();
-    assertThat(world.host("A").node().nextStep()).isEqualTo(Long.MAX_VALUE);
+    assertThat(world.host("A").engine().nextStep()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test

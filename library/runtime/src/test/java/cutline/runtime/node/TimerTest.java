@@ -25,7 +25,7 @@ class TimerTest {
   private final FragileStore store = new FragileStore();
   private final List<Exception> failures = new ArrayList<>();
   private final Diary diary = new Diary();
-  private Node<String, String> node = start();
+  private Engine<String, String> engine = start();
   private long now;
   private long earliest;
 
@@ -48,7 +48,7 @@ class TimerTest {
 
   TimerTest() throws Exception {}
 
-  private Node<String, String> start() throws Exception {
+  private Engine<String, String> start() throws Exception {
     diary.state = "";
     NodeConfig config = NodeConfig.of("diary", "A", World.complete("A"), () -> 1);
     NodeListener<String, String> listener =
@@ -63,8 +63,8 @@ class TimerTest {
             earliest = due;
           }
         };
-    Node<String, String> started =
-        new Node<>(config, diary, diary, store, (_, _) -> {}, listener, 0);
+    Engine<String, String> started =
+        new Engine<>(config, diary, diary, store, (_, _) -> {}, listener, 0);
     started.trustState(true);
     return started;
   }
@@ -74,17 +74,17 @@ class TimerTest {
   }
 
   private void set(String key, long due) {
-    node.post(access -> timers(access).put(key, new DueTime(due)));
+    engine.post(access -> timers(access).put(key, new DueTime(due)));
   }
 
   /** Runs one step, and returns all timers that have taken effect so far. */
   private String at(long time) {
     diary.time = time;
-    node.step(now);
+    engine.step(now);
     return diary.state;
   }
 
-  /** Like {@link #at}, after both of the node's clocks have advanced. */
+  /** Like {@link #at}, after both of the engine's clocks have advanced. */
   private String after(long nanos) {
     now += nanos;
     return at(diary.time + nanos);
@@ -97,16 +97,16 @@ class TimerTest {
     diary.afterwards = (_, sender) -> timers(sender).remove("c");
     assertThat(at(9)).isEmpty();
     assertThat(at(11)).isEqualTo("bda");
-    assertThat(node.nextStep()).isEqualTo(Long.MAX_VALUE);
+    assertThat(engine.nextStep()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
   void theNextStepFollowsTheTimersClockInBothDirections() {
     set("a", 9 * SECOND);
     at(9 * SECOND - 5);
-    assertThat(node.nextStep()).isEqualTo(5);
+    assertThat(engine.nextStep()).isEqualTo(5);
     assertThat(at(0)).isEmpty();
-    assertThat(node.nextStep()).isEqualTo(9 * SECOND);
+    assertThat(engine.nextStep()).isEqualTo(9 * SECOND);
     assertThat(at(9 * SECOND)).isEqualTo("a");
   }
 
@@ -137,7 +137,7 @@ class TimerTest {
   @Test
   void failingTimersNeitherDelayOthersNorKeepTheNodeBusy() {
     List<String> keys = IntStream.range(1_000, 4_000).mapToObj(String::valueOf).toList();
-    node.post(access -> keys.forEach(key -> timers(access).put(key, new DueTime(0))));
+    engine.post(access -> keys.forEach(key -> timers(access).put(key, new DueTime(0))));
     set("beat", SECOND + 1);
     diary.afterwards = (key, _) -> failUnless(key, "beat");
     IntStream.range(0, 3).forEach(_ -> at(0));
@@ -145,7 +145,7 @@ class TimerTest {
 
     assertThat(after(SECOND + 1)).isEqualTo("beat");
     assertThat(failures).hasSize(4_000);
-    assertThat(node.nextStep()).isEqualTo(now + SECOND);
+    assertThat(engine.nextStep()).isEqualTo(now + SECOND);
 
     diary.afterwards = (_, _) -> {};
     after(SECOND);
@@ -163,12 +163,12 @@ class TimerTest {
   void aRestoreForgetsThatATimerHasFailed() {
     set("a", 1);
     set("b", 2);
-    node.post(access -> access.initiate("snapshot", World.LONG));
+    engine.post(access -> access.initiate("snapshot", World.LONG));
     diary.afterwards = (key, _) -> failUnless(key, "b");
     assertThat(at(2)).isEqualTo("b");
 
     diary.afterwards = (_, _) -> {};
-    node.post(access -> access.restore("restore", new SnapshotId("A", 1, 1), World.LONG));
+    engine.post(access -> access.restore("restore", new SnapshotId("A", 1, 1), World.LONG));
     assertThat(at(2)).isEqualTo("ab");
   }
 
@@ -177,7 +177,7 @@ class TimerTest {
     set("a", Long.MAX_VALUE);
     now = 5;
     assertThat(at(0)).isEmpty();
-    assertThat(node.nextStep()).isEqualTo(Long.MAX_VALUE);
+    assertThat(engine.nextStep()).isEqualTo(Long.MAX_VALUE);
   }
 
   @ParameterizedTest
@@ -185,9 +185,9 @@ class TimerTest {
   void manyTimersTakeSeveralCommitsAndTakeEffectOnceDespiteACrash(boolean isCommitted)
       throws Exception {
     List<String> keys = IntStream.range(1_000, 3_100).mapToObj(String::valueOf).toList();
-    node.post(access -> keys.forEach(key -> timers(access).put(key, new DueTime(0))));
+    engine.post(access -> keys.forEach(key -> timers(access).put(key, new DueTime(0))));
     assertThat(at(0)).endsWith("1999");
-    assertThat(node.nextStep()).isZero();
+    assertThat(engine.nextStep()).isZero();
     if (isCommitted) {
       store.crashAfter(2);
     } else {
@@ -195,7 +195,7 @@ class TimerTest {
     }
     assertThatThrownBy(() -> at(0)).isInstanceOf(FragileStore.Crash.class);
 
-    node = start();
+    engine = start();
     at(0);
     assertThat(at(0)).isEqualTo(String.join("", keys));
   }
@@ -203,13 +203,13 @@ class TimerTest {
   @Test
   void aRestoreBringsBackExactlyTheTimersOfItsSnapshot() {
     set("a", 1);
-    node.post(access -> access.initiate("snapshot", World.LONG));
+    engine.post(access -> access.initiate("snapshot", World.LONG));
     set("b", 2);
     assertThat(at(1)).isEqualTo("a");
 
     List<String> calls = new ArrayList<>();
     diary.afterwards = (key, _) -> calls.add(key);
-    node.post(access -> access.restore("restore", new SnapshotId("A", 1, 1), World.LONG));
+    engine.post(access -> access.restore("restore", new SnapshotId("A", 1, 1), World.LONG));
     assertThat(at(2)).isEqualTo("a");
     assertThat(calls).containsExactly("a");
   }

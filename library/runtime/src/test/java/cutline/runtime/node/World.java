@@ -9,9 +9,9 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.Topology;
 import cutline.runtime.DialFailure;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.RefusedException;
 import cutline.runtime.Sender;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Simulates several processes, each with a {@link Purse}, in one thread and in virtual time. A seed
  * determines which process runs next, and how many events it handles. A process runs only if
- * something has arrived or {@link Node#nextStep} is due. So if a node doesn't ask to be woken up in
- * time, a test fails.
+ * something has arrived or {@link Engine#nextStep} is due. So if an engine doesn't ask to be woken
+ * up in time, a test fails.
  */
 final class World {
 
@@ -101,7 +101,7 @@ final class World {
 
     private final List<Mail> pending = new ArrayList<>();
 
-    private @Nullable Node<State, Coins> node;
+    private @Nullable Engine<State, Coins> engine;
     private Purse purse = purse(SHARE);
     int incarnations;
 
@@ -116,11 +116,11 @@ final class World {
     }
 
     boolean isUp() {
-      return node != null;
+      return engine != null;
     }
 
-    Node<State, Coins> node() {
-      return Objects.requireNonNull(node);
+    Engine<State, Coins> engine() {
+      return Objects.requireNonNull(engine);
     }
 
     State state() {
@@ -128,15 +128,15 @@ final class World {
     }
 
     void post(Consumer<NodeAccess<State, Coins>> action) {
-      if (node != null) {
-        node.post(action);
+      if (engine != null) {
+        engine.post(action);
       }
     }
 
     Optional<SnapshotId> restoring() {
-      CompletableFuture<Optional<SnapshotId>> answer = node().call(NodeAccess::restoring);
+      CompletableFuture<Optional<SnapshotId>> answer = engine().call(NodeAccess::restoring);
       collect(this);
-      node().step(now, List.of(pending.removeLast()));
+      engine().step(now, List.of(pending.removeLast()));
       assertThat(answer).isDone();
       return answer.join();
     }
@@ -162,7 +162,7 @@ final class World {
       post(access -> {
         try {
           access.restore(request, snapshot, timeout);
-        } catch (RefusedException e) {
+        } catch (EngineRefusedException e) {
           told.restoreEnded(request, e.sentence());
         }
       });
@@ -251,10 +251,10 @@ final class World {
     host.purse = host.purse(SHARE);
     host.incarnations++;
     try {
-      Node<State, Coins> node =
-          new Node<>(config, host.purse, codec, host.store, transport(name), host.told, now);
-      host.node = node;
-      network.listen(name, Endpoint.of(node));
+      Engine<State, Coins> engine =
+          new Engine<>(config, host.purse, codec, host.store, transport(name), host.told, now);
+      host.engine = engine;
+      network.listen(name, Endpoint.of(engine));
     } catch (FragileStore.Crash e) {
       start(name); // A start commits if it has to finish a restore.
     } catch (Store.StoreException e) {
@@ -289,7 +289,7 @@ final class World {
   void crash(String name) {
     Host host = host(name);
     network.leave(name);
-    host.node = null;
+    host.engine = null;
     host.pending.clear();
     hosts.keySet().stream().filter(other -> !other.equals(name)).forEach(o -> lose(o, name));
   }
@@ -326,12 +326,12 @@ final class World {
   }
 
   private void collect(Host host) {
-    if (host.node == null) {
+    if (host.engine == null) {
       return;
     }
     List<Mail> some;
     do {
-      some = host.node().mailbox().drain();
+      some = host.engine().mailbox().drain();
       some.forEach(event -> collect(host, event));
     } while (!some.isEmpty());
   }
@@ -379,8 +379,8 @@ final class World {
   private boolean wantsStep(Host host) {
     collect(host);
     return host.isUp()
-        && !host.node().isHalted()
-        && (!host.pending.isEmpty() || host.node().nextStep() <= now);
+        && !host.engine().isHalted()
+        && (!host.pending.isEmpty() || host.engine().nextStep() <= now);
   }
 
   /**
@@ -406,20 +406,20 @@ final class World {
       if (host.epoch() != host.epoch) {
         // The process has restarted right after the restore, so check its state before it handles
         // any event.
-        host.node().step(now, List.of());
+        host.engine().step(now, List.of());
         assertBeginning(host);
       }
-      host.node().step(now, batch);
-      host.node().checkInvariants();
+      host.engine().step(now, batch);
+      host.engine().checkInvariants();
       if (host.epoch() != host.epoch) {
         assertBeginning(host);
       }
       for (int more = Outbox.WINDOW / Mailbox.BATCH;
-          more > 0 && host.node().nextStep() <= now;
+          more > 0 && host.engine().nextStep() <= now;
           more--) {
-        host.node().step(now, List.of()); // A step handles only one batch of entries.
+        host.engine().step(now, List.of()); // A step handles only one batch of entries.
       }
-      if (!host.node().isHalted() && host.node().nextStep() <= now) {
+      if (!host.engine().isHalted() && host.engine().nextStep() <= now) {
         throw new AssertionError(host.name + " has not done everything that is due");
       }
     } catch (FragileStore.Crash e) {
@@ -481,7 +481,7 @@ final class World {
     long next =
         hosts.values().stream()
             .filter(Host::isUp)
-            .mapToLong(host -> host.node().nextStep())
+            .mapToLong(host -> host.engine().nextStep())
             .min()
             .orElse(Long.MAX_VALUE);
     if (next > limit) {

@@ -39,7 +39,7 @@ final class AttackedNode implements NodeListener<BranchState, Transfer>, Connect
       TrafficSettings.irregular(Duration.ofDays(1), DurationRange.NONE, 100, 1);
 
   final BankApplication branch;
-  final Node<BranchState, Transfer> node;
+  final Engine<BranchState, Transfer> engine;
 
   private final Endpoint endpoint;
   private Transport.@Nullable Receiver receiver;
@@ -53,9 +53,10 @@ final class AttackedNode implements NodeListener<BranchState, Transfer>, Connect
         new BankApplication("B", bank, NO_TRAFFIC, new Random(1), null, false, ChannelOrder.FIFO);
     NodeConfig config =
         NodeConfig.of(SYSTEM, "B", Topology.complete(NAMES, ChannelOrder.FIFO), () -> 7);
-    node = new Node<>(config, branch, new BankCodec(bank.total()), store, (_, _) -> {}, this, now);
-    node.trustState(true);
-    endpoint = Endpoint.of(node);
+    engine =
+        new Engine<>(config, branch, new BankCodec(bank.total()), store, (_, _) -> {}, this, now);
+    engine.trustState(true);
+    endpoint = Endpoint.of(engine);
     step();
   }
 
@@ -75,12 +76,12 @@ final class AttackedNode implements NodeListener<BranchState, Transfer>, Connect
   }
 
   void pay(long amount) {
-    node.post(access -> assertThat(branch.transfer("A", amount, access)).isNotNull());
+    engine.post(access -> assertThat(branch.transfer("A", amount, access)).isNotNull());
     step();
   }
 
   void initiate(String request) {
-    node.post(access -> assertThat(access.initiate(request, Duration.ofSeconds(1))).isNotNull());
+    engine.post(access -> assertThat(access.initiate(request, Duration.ofSeconds(1))).isNotNull());
     step();
   }
 
@@ -90,8 +91,8 @@ final class AttackedNode implements NodeListener<BranchState, Transfer>, Connect
   }
 
   private void step() {
-    node.step(now);
-    node.step(now);
+    engine.step(now);
+    engine.step(now);
   }
 
   @Override

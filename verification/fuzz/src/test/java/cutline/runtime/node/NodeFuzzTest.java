@@ -68,14 +68,14 @@ class NodeFuzzTest {
         in.get(frame);
         attacked.receive(frame);
       }
-      attacked.node.checkInvariants();
+      attacked.engine.checkInvariants();
     }
     assertThat(attacked.branch.capture().balance()).isBetween(0L, 3_000L);
     AttackedNode restarted = new AttackedNode(store);
     assertThat(restarted.branch.capture()).isEqualTo(attacked.branch.capture());
     restarted.receive(Frames.hello());
     restarted.receive(Frames.transfer(1));
-    restarted.node.checkInvariants();
+    restarted.engine.checkInvariants();
   }
 
   private static int length(ByteBuffer in) {

@@ -71,7 +71,7 @@ class StoreFuzzTest {
     MemoryStore store = new MemoryStore();
     store.commit(batch);
     try {
-      requireNonNull(new AttackedNode(store).node);
+      requireNonNull(new AttackedNode(store).engine);
     } catch (Store.StoreException e) {
       Texts.requireLine(e);
     }

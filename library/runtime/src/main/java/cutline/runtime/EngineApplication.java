@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param <S> the type of the application's state, which must be immutable
  */
-public interface Application<S, M> {
+public interface EngineApplication<S, M> {
 
   /**
    * Returns the reason why a message can't be valid, in a few words; empty if it may be valid. A

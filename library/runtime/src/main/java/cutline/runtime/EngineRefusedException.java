@@ -4,7 +4,7 @@ package cutline.runtime;
  * Thrown if a request can't be carried out now, for example because a channel is full or a process
  * is offline. Nothing has changed, so it's safe to try again.
  */
-public final class RefusedException extends RuntimeException {
+public final class EngineRefusedException extends RuntimeException {
 
   /** Why a request was refused. */
   public enum Kind {
@@ -25,7 +25,7 @@ public final class RefusedException extends RuntimeException {
   private final Kind kind;
 
   /** Creates an exception with {@code sentence} as its message. */
-  public RefusedException(Kind kind, String sentence) {
+  public EngineRefusedException(Kind kind, String sentence) {
     // Omits the stack trace, because creating one is slow and channels may often be full.
     super(sentence, null, false, false);
     this.kind = kind;

@@ -2,8 +2,8 @@ package cutline.runtime.node;
 
 import static cutline.runtime.Invariant.check;
 
-import cutline.runtime.Application;
 import cutline.runtime.CallGuard;
+import cutline.runtime.EngineApplication;
 import cutline.runtime.HaltCause;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.NodeConfig;
@@ -29,12 +29,14 @@ import org.jspecify.annotations.Nullable;
  * One process: an application, its channels and its part in snapshots. Each {@link #step} handles
  * what has arrived, commits, and only then sends anything.
  *
- * <p>A node has no thread, clock or source of randomness of its own. In production, a {@link
+ * <p>An engine has no thread, clock or source of randomness of its own. In production, a {@link
  * NodeDriver} calls {@code step}.
  */
-public final class Node<S, M> {
+public final class Engine<S, M> {
 
-  /** Delay before the next {@link Application#tick} after a call that has thrown an exception. */
+  /**
+   * Delay before the next {@link EngineApplication#tick} after a call that has thrown an exception.
+   */
   private static final long TICK_RETRY_DELAY = Duration.ofSeconds(1).toNanos();
 
   /** Tasks yield to other work after a multiple of this many. */
@@ -57,9 +59,9 @@ public final class Node<S, M> {
    * @param time the current time, as in {@link #step}
    * @throws Store.StoreException if the store can't be read or belongs to a different process
    */
-  public Node(
+  public Engine(
       NodeConfig config,
-      Application<S, M> application,
+      EngineApplication<S, M> application,
       MessageCodec<S, M> codec,
       Store store,
       Transport transport,
@@ -84,7 +86,7 @@ public final class Node<S, M> {
   }
 
   /**
-   * Runs an action between two messages, on the thread that drives this node. This method is
+   * Runs an action between two messages, on the thread that drives this engine. This method is
    * thread-safe. If the action throws an exception, everything that the action did is undone, and
    * {@link NodeListener#failed} is called.
    */
@@ -98,7 +100,7 @@ public final class Node<S, M> {
   /**
    * Like {@link #post}, but returns a result. The future completes once everything that the result
    * depends on is durable. If {@code question} throws an exception, the future fails with the same
-   * exception. If the node stops first, the future never completes.
+   * exception. If the engine stops first, the future never completes.
    */
   public <T extends @Nullable Object> CompletableFuture<T> call(
       Function<NodeAccess<S, M>, T> question) {
@@ -114,23 +116,23 @@ public final class Node<S, M> {
   }
 
   /** Returns whether the caller is on the thread that ran the latest {@link #step}. */
-  public boolean isNodeThread() {
+  public boolean isEngineThread() {
     return Thread.currentThread().equals(thread);
   }
 
   private NodeState<S, M> currentState() {
-    if (!isNodeThread()) {
+    if (!isEngineThread()) {
       throw CallGuard.refusal();
     }
     return state;
   }
 
-  /** Returns whether this node has stopped for good. */
+  /** Returns whether this engine has stopped for good. */
   public boolean isHalted() {
     return mailbox.isClosed();
   }
 
-  /** For tests: sets whether this node trusts its stored state without asking its peers. */
+  /** For tests: sets whether this engine trusts its stored state without asking its peers. */
   void trustState(boolean trust) {
     state.trustState(trust);
   }
@@ -304,7 +306,7 @@ public final class Node<S, M> {
     }
   }
 
-  /** Stops this node for good. Uncommitted changes are lost, and nothing more is sent. */
+  /** Stops this engine for good. Uncommitted changes are lost, and nothing more is sent. */
   void halt(HaltCause cause, String reason) {
     if (!isHalted()) {
       mailbox.close();
