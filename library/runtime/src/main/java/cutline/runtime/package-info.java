@@ -11,12 +11,12 @@
  * <ol>
  *   <li>The application calls {@code Sender.send}, and the channel's {@code Outbox} appends the
  *       message.
- *   <li>{@code NodeState.commit} makes the message durable, together with the application's state
- *       and all other changes in this step. Then the message is sent.
+ *   <li>{@code Engine.commit} makes the message durable, together with the application's state and
+ *       all other changes in this step. Then the message is sent.
  *   <li>At the receiver, {@code SnapshotParticipant} passes the message to the algorithm as an
  *       {@code ArrivedMessage}. The {@code PartRecorder} records the message for every snapshot in
  *       which the message is in flight. Then the application handles the message.
- *   <li>{@code NodeState.commit} makes the receiver's changes durable. Only then is the message
+ *   <li>{@code Engine.commit} makes the receiver's changes durable. Only then is the message
  *       acknowledged, and the sender's {@code Outbox} deletes it.
  * </ol>
  *

@@ -10,10 +10,16 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
+import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.BufferedStore;
+import cutline.runtime.channel.Handshakes;
+import cutline.runtime.channel.Link;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.NodeContext;
+import cutline.runtime.channel.Peer;
+import cutline.runtime.channel.PeerSet;
+import cutline.runtime.channel.Session;
 import cutline.runtime.snapshot.RestoreProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,14 +48,30 @@ public final class Engine<S, M> {
   /** Tasks yield to other work after a multiple of this many. */
   private static final int TASK_STRIDE = 256;
 
-  private final NodeAccess<S, M> access = new NodeAccess<>(this::currentState);
+  /**
+   * A handshake takes several steps, and times out if a slow handler fills each of them. So if a
+   * peer is disconnected after a very slow step, deliveries, ticks and timers pause for this many
+   * nanoseconds, which lets a handshake finish.
+   */
+  private static final long PAUSE_TIME = 2 * Link.MAX_REDIAL_DELAY;
+
+  /** How long a process with a remote store may go without checking that it still owns it. */
+  private static final long OWNER_CHECK_INTERVAL = Duration.ofSeconds(3).toNanos();
+
+  private final NodeAccess<S, M> access = new NodeAccess<>(this::currentComponents);
   private final NodeContext<S, M> context;
   private final Transport transport;
   private final Mailbox mailbox = new Mailbox();
   private final long nonce;
-  private NodeState<S, M> state;
+  private Components<S, M> components;
   private long tickRetryAt = Long.MIN_VALUE;
   private long now;
+
+  /** Until then, no message is delivered, and no tick runs; see {@link #PAUSE_TIME}. */
+  private long pausedUntil = Long.MIN_VALUE;
+
+  /** When to check that this process owns its store; {@code Long.MAX_VALUE} if it always does. */
+  private long ownerCheckAt = Long.MAX_VALUE;
 
   private volatile @Nullable Thread thread;
 
@@ -82,7 +104,7 @@ public final class Engine<S, M> {
     this.transport = transport;
     this.now = time;
     this.nonce = config.random().getAsLong();
-    this.state = new NodeState<>(context, this::halt, nonce, null, now);
+    this.components = new Components<>(context, this::halt, nonce, null, now);
   }
 
   /**
@@ -120,11 +142,11 @@ public final class Engine<S, M> {
     return Thread.currentThread().equals(thread);
   }
 
-  private NodeState<S, M> currentState() {
+  private Components<S, M> currentComponents() {
     if (!isEngineThread()) {
       throw CallGuard.refusal();
     }
-    return state;
+    return components;
   }
 
   /** Returns whether this engine has stopped for good. */
@@ -134,7 +156,7 @@ public final class Engine<S, M> {
 
   /** For tests: sets whether this engine trusts its stored state without asking its peers. */
   void trustState(boolean trust) {
-    state.trustState(trust);
+    components.handshakes.trustState(trust);
   }
 
   /**
@@ -142,7 +164,7 @@ public final class Engine<S, M> {
    * name, a space and their key. A removed entry is {@code null}.
    */
   public Map<String, @Nullable Object> keyedChanges() {
-    return state.keyedChanges();
+    return components.invoker.keyedChanges();
   }
 
   /** Sets an action that tells the driver of new mail. It runs on the thread that brings it. */
@@ -174,17 +196,16 @@ public final class Engine<S, M> {
     IntPredicate mustYield =
         tasks ->
             tasks % TASK_STRIDE == 0
-                ? clock.isOutOfTime() || state.hasWaitingEntries()
+                ? clock.isOutOfTime() || components.inboxes.hasWork()
                 : clock.isOverdue(0);
-    step(time, () -> mailbox.drain(mustYield, item -> state.handle(item, now)), clock);
+    step(time, () -> mailbox.drain(mustYield, this::handle), clock);
   }
 
   /** For tests: handles this mail instead of the mailbox's. */
   void step(long time, List<Mail> mail) {
     step(
         time,
-        () ->
-            mail.stream().takeWhile(unused -> !isHalted()).forEach(item -> state.handle(item, now)),
+        () -> mail.stream().takeWhile(unused -> !isHalted()).forEach(this::handle),
         StepClock.NONE);
   }
 
@@ -194,20 +215,27 @@ public final class Engine<S, M> {
     }
     now = time;
     thread = Thread.currentThread();
-    state.begin(now, clock);
+    components.inboxes.beginStep(now < pausedUntil, context.store().waitsForDisk(), clock);
+    components.invoker.at(now);
+    components.resume(now, clock);
+
     applyMail.run();
     if (isHalted()) {
       return;
     }
-    state.handleWaitingEntries();
+    components.inboxes.work();
     if (nextTick() <= now) {
       tick();
     }
-    state.fireTimers(now, clock);
+    if (earliestTick() <= now) {
+      components.timers.fireDue(now, clock);
+    }
     access.rethrowBrokenInvariant();
-    state.end(now, clock);
+    pauseIfTooSlow(clock);
+    components.expire(now);
+
     try {
-      if (!state.commit(now)) {
+      if (!commit()) {
         return;
       }
     } catch (Store.StoreException e) {
@@ -215,14 +243,54 @@ public final class Engine<S, M> {
       return;
     }
     release();
-    RestoreProtocol.State.Decided decision = state.decidedRestore();
+    RestoreProtocol.State.Decided decision = components.restores.decision();
     if (decision != null) {
       startEpoch(decision, clock);
     }
   }
 
+  private void handle(Mail item) {
+    Handshakes handshakes = components.handshakes;
+    switch (item) {
+      case Mail.Arrived arrived -> components.dispatcher.arrived(arrived, now);
+      case Mail.Task task -> {
+        // A process that has been replaced must not answer from its old state.
+        checkOwnerAt(now);
+        run(task.action(), task.failed());
+      }
+      case Mail.Connected(Session session, String peer) -> handshakes.connected(session, peer, now);
+      case Mail.DialFailed failed -> handshakes.dialFailed(failed.peer(), failed.failure(), now);
+      case Mail.Greeted greeted -> handshakes.greeted(greeted.session(), greeted.hello(), now);
+      case Mail.Refused refused -> handshakes.refused(refused.session(), refused.refusal(), now);
+      case Mail.Closed(Session session) -> handshakes.closed(session, now);
+    }
+  }
+
+  private void checkOwnerAt(long time) {
+    ownerCheckAt = context.store().isRemote() ? time : Long.MAX_VALUE;
+  }
+
+  /** Runs an action as a call to the application, and returns whether it succeeded. */
+  private boolean run(Runnable action, Consumer<Exception> failed) {
+    Exception failure = components.invoker.call(action);
+    if (failure != null) {
+      context.afterCommit(() -> failed.accept(failure));
+    }
+    return failure == null;
+  }
+
+  /**
+   * Returns the earliest time for a tick or a timer; {@code Long.MAX_VALUE} if none may run for
+   * now.
+   */
+  private long earliestTick() {
+    return components.peers.restoring() == null && components.handshakes.trustsState()
+        ? pausedUntil
+        : Long.MAX_VALUE;
+  }
+
   private long nextTick() {
-    long earliest = Math.max(tickRetryAt, state.earliestTick());
+    long earliest = Math.max(tickRetryAt, earliestTick());
     return earliest == Long.MAX_VALUE
         ? earliest
         : Math.max(context.application().nextTick(), earliest);
@@ -230,11 +298,48 @@ public final class Engine<S, M> {
 
   private void tick() {
     String undone = "a call to the application's tick method was undone";
-    if (!state.run(
+    if (!run(
         () -> context.application().tick(now, access),
         failure -> context.listener().failed(undone, failure))) {
       tickRetryAt = now + TICK_RETRY_DELAY;
     }
+  }
+
+  private void pauseIfTooSlow(StepClock clock) {
+    if (clock.isVerySlow() && !components.peers.list().stream().allMatch(Peer::isConnected)) {
+      pausedUntil = now + clock.elapsed() + PAUSE_TIME;
+    }
+  }
+
+  /**
+   * Commits all changes as one batch. If nothing depends on the commit yet, postpones it and
+   * returns {@code false}, so that the markers of a snapshot don't each cause a separate commit.
+   *
+   * <p>A commit also proves that this process still owns its store. If that proof is due but
+   * nothing has changed, this method asks the store.
+   */
+  private boolean commit() throws Store.StoreException {
+    PeerSet peers = components.peers;
+    boolean isUrgent =
+        components.invoker.save() || components.restores.isDecided() || ownerCheckAt <= now;
+    if (!isUrgent && peers.mayWait(now) && components.events.mayWait(now)) {
+      return false;
+    }
+    BufferedStore store = context.store();
+    components.events.save();
+    components.snapshots.save();
+    if (!store.isEmpty() || peers.isChanged()) {
+      peers.save(store, components.machine());
+      store.commit();
+      peers.committed();
+      components.keyed.committed();
+    } else if (ownerCheckAt <= now) {
+      store.checkOwner();
+    } else {
+      return true;
+    }
+    checkOwnerAt(now + OWNER_CHECK_INTERVAL);
+    return true;
   }
 
   /**
@@ -260,17 +365,30 @@ public final class Engine<S, M> {
    */
   private void release() {
     check(context.store().isEmpty(), "nothing leaves a process before its commit");
-    state.transmit(transport, mailbox, now);
+    transmit();
 
     List<Runnable> actions = List.copyOf(context.afterCommit());
     context.afterCommit().clear();
     actions.forEach(Runnable::run);
   }
 
+  private void transmit() {
+    UndeliveredMessages<M> undelivered = components.undelivered;
+    NodeListener<S, M> listener = context.listener();
+    for (Peer peer : components.peers) {
+      String name = peer.name();
+      peer.transmit(now, undelivered.stopReason(name));
+      listener.measured(name, peer.backlog(), undelivered.isBlocked(name));
+      peer.reconnect(transport, mailbox, now);
+    }
+    boolean isUpToDate = components.peers.outdatedReason() == null;
+    listener.measuredSelf(components.keyed.timers().earliest(), isUpToDate);
+  }
+
   /** Restores this process to its part of a snapshot, with empty logs. */
   private void startEpoch(RestoreProtocol.State.Decided decision, StepClock clock) {
     RestoreProtocol.Attempt attempt = decision.attempt();
-    NodeState<S, M> before = state;
+    Components<S, M> before = components;
     try {
       StoredProcess.restore(
           context.store(),
@@ -279,12 +397,13 @@ public final class Engine<S, M> {
           attempt.id(),
           0,
           decision.request());
-      state = new NodeState<>(context, this::halt, nonce, before, now);
+      components = new Components<>(context, this::halt, nonce, before, now);
     } catch (Store.StoreException e) {
       halt(HaltCause.STORE, "a restore could not be made durable: " + e.getMessage());
       return;
     }
-    state.takeOver(before, decision);
+    components.takeOver(before, decision);
+    pausedUntil = Long.MIN_VALUE;
     context.afterCommit(() -> context.listener().restored(attempt.snapshot()));
     // Delivers the messages that were in flight, commits the result, and dials the peers.
     step(now, () -> {}, clock);
@@ -292,7 +411,10 @@ public final class Engine<S, M> {
 
   /** Returns when {@link #step} must be called next, even if nothing arrives in the mailbox. */
   public long nextStep() {
-    return Math.min(nextTick(), state.nextStep(now));
+    long work = components.inboxes.hasWork() ? Math.max(now, pausedUntil) : Long.MAX_VALUE;
+    work = Math.min(work, Math.max(earliestTick(), components.timers.nextAction(now)));
+    work = Math.min(work, ownerCheckAt);
+    return Math.min(nextTick(), work == now ? now : Math.min(work, components.nextDeadline(now)));
   }
 
   /**
@@ -302,7 +424,7 @@ public final class Engine<S, M> {
    */
   public void checkInvariants() {
     if (!isHalted()) {
-      state.checkInvariants();
+      components.checkInvariants();
     }
   }
 
@@ -310,7 +432,7 @@ public final class Engine<S, M> {
   void halt(HaltCause cause, String reason) {
     if (!isHalted()) {
       mailbox.close();
-      state.closeConnections();
+      components.peers.forEach(Peer::disconnect);
       context.listener().halted(cause, context.name() + " stops: " + reason);
     }
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
+import cutline.core.SnapshotMachine;
 import cutline.runtime.BlockedMessage;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.EngineRefusedException;
@@ -15,9 +16,13 @@ import cutline.runtime.ProcessEvent;
 import cutline.runtime.Sender;
 import cutline.runtime.StoreKey;
 import cutline.runtime.TaggedId;
+import cutline.runtime.application.ApplicationInvoker;
 import cutline.runtime.application.UndeliveredMessages;
+import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
+import cutline.runtime.channel.WireMessages;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,13 +40,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeAccess<S, M> implements Sender<M> {
 
-  private final Supplier<NodeState<S, M>> state;
+  private final Supplier<Components<S, M>> components;
 
   /** An error that an operation has thrown at the application, which may have caught it. */
   private @Nullable AssertionError broken;
 
-  NodeAccess(Supplier<NodeState<S, M>> state) {
-    this.state = state;
+  NodeAccess(Supplier<Components<S, M>> components) {
+    this.components = components;
   }
 
   /**
@@ -55,7 +60,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
   public Initiation initiate(String request, Duration timeout) {
     Objects.requireNonNull(request, "a snapshot needs a request id");
     try {
-      return state.get().initiate(request, timeout);
+      return components.get().initiator.initiate(request, timeout, settle(timeout));
     } catch (AssertionError e) {
       throw remember(e);
     }
@@ -68,7 +73,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * @param request the request id
    */
   public void cancel(String request) {
-    state.get().cancel(request);
+    components.get().initiator.cancel(request);
   }
 
   /**
@@ -95,7 +100,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
       throw new IllegalArgumentException("a restore needs a request id");
     }
     try {
-      state.get().restore(request, snapshot, tag, timeout);
+      components.get().restores.begin(request, snapshot, tag, timeout, settle(timeout));
     } catch (AssertionError e) {
       throw remember(e);
     }
@@ -103,27 +108,27 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   /** Returns how long a snapshot or restore with this timeout may take if messages are delayed. */
   public Duration totalTimeout(Duration timeout) {
-    return state.get().totalTimeout(timeout);
+    return components.get().context.totalTimeout(timeout);
   }
 
   /** Returns the snapshot that this process has agreed to restore; empty if none is pending. */
   public Optional<SnapshotId> restoring() {
-    return Optional.ofNullable(state.get().restoring());
+    return Optional.ofNullable(components.get().peers.restoring());
   }
 
   /** Returns how many times the system has been restored. */
   public long epoch() {
-    return state.get().epoch();
+    return components.get().local.epoch();
   }
 
   /** Returns the snapshot that the current epoch started from; empty in epoch 0. */
   public Optional<SnapshotId> restored() {
-    return Optional.ofNullable(state.get().restored());
+    return Optional.ofNullable(components.get().local.restored());
   }
 
   /** Returns this process's part of a snapshot; empty if it is unfinished or no longer stored. */
   public Optional<LocalSnapshot<S, M>> part(SnapshotId id) {
-    return state.get().part(id);
+    return components.get().snapshots.part(id);
   }
 
   /**
@@ -136,17 +141,17 @@ public final class NodeAccess<S, M> implements Sender<M> {
    */
   public void fetchKeyedState(
       SnapshotId id, Duration timeout, CompletableFuture<SortedMap<String, ByteString>> result) {
-    state.get().fetchKeyedState(id, timeout, result);
+    components.get().fetcher.begin(id, timeout, settle(timeout), result);
   }
 
   /** Returns the complete snapshots that this process can restore, sorted by id. */
   public List<TaggedId> restorable() {
-    return state.get().restorable();
+    return components.get().snapshots.restorable();
   }
 
   /** Returns the message at the head of each blocked channel, sorted by sender. */
   public List<BlockedMessage<M>> blockedMessages() {
-    return state.get().blockedMessages();
+    return components.get().undelivered.list();
   }
 
   /**
@@ -168,8 +173,11 @@ public final class NodeAccess<S, M> implements Sender<M> {
   }
 
   private void unblock(Consumer<UndeliveredMessages<M>> action) {
+    Components<S, M> current = components.get();
     try {
-      state.get().unblock(action);
+      current.invoker.settle();
+      action.accept(current.undelivered);
+      current.invoker.settle();
     } catch (AssertionError e) {
       throw remember(e);
     }
@@ -177,17 +185,21 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   /** Throws an {@link EngineRefusedException} if this process knows that its state is outdated. */
   public void requireUpToDate() {
-    state.get().requireUpToDate();
+    components.get().peers.requireUpToDate();
   }
 
   /** Throws an {@link EngineRefusedException} while this process is {@link #restoring}. */
   public void requireNoRestore() {
-    state.get().requireNoRestore();
+    components.get().peers.requireNoRestore();
   }
 
   /** Returns the snapshots whose results this process doesn't know yet. */
   public List<OpenSnapshot> openSnapshots() {
-    return state.get().openSnapshots();
+    Components<S, M> current = components.get();
+    SnapshotMachine<?> machine = current.machine();
+    return machine.undecided().stream()
+        .map(id -> new OpenSnapshot(id, machine.closedChannels(id), current.initiator.reported(id)))
+        .toList();
   }
 
   /**
@@ -198,7 +210,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    *     the observer
    */
   public void observe(@Nullable Consumer<ProcessEvent<S, M>> by) {
-    state.get().observe(by);
+    components.get().events.observe(by);
   }
 
   /**
@@ -206,12 +218,22 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * StoredProcess#storedValue} can read the value.
    */
   public void store(String key, byte[] value) {
-    state.get().store(StoreKey.KEPT.key(key), value);
+    components.get().context.store().put(StoreKey.KEPT.key(key), value);
   }
 
   /** Returns the other processes, sorted by name. */
   public List<PeerStatus> peers() {
-    return state.get().peerStatuses();
+    Components<S, M> current = components.get();
+    return current.peers.list().stream()
+        .map(peer ->
+            new PeerStatus(
+                peer.name(),
+                peer.isConnected(),
+                peer.incarnation() != null,
+                current.machine().sentTo(peer.index()),
+                current.machine().receivedFrom(peer.index()),
+                current.undelivered.count(peer.name())))
+        .toList();
   }
 
   /**
@@ -219,11 +241,27 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * are {@linkplain ChannelLimits#inMemory in memory}.
    */
   public List<M> unacknowledgedMessages(String to) {
+    List<M> messages = new ArrayList<>();
     try {
-      return state.get().unacknowledgedMessages(to);
+      for (byte[] frame : peer(to).backlogInMemory()) {
+        byte[] message = WireMessages.parse(frame).getEntry().getMessage().toByteArray();
+        messages.add(components.get().context.codec().decodeMessage(message));
+      }
+      return messages;
     } catch (MalformedException e) {
       throw new AssertionError("our own frame is invalid", e);
     }
+  }
+
+  /** Checks a timeout, keeps the current call's changes, and returns the current time. */
+  private long settle(Duration timeout) {
+    if (timeout.isNegative() || timeout.compareTo(NodeContext.MAX_TIMEOUT) > 0) {
+      throw new IllegalArgumentException(
+          "the timeout must be between zero and one day, not " + timeout);
+    }
+    ApplicationInvoker<S, M> invoker = components.get().invoker;
+    invoker.settle();
+    return invoker.now();
   }
 
   private AssertionError remember(AssertionError error) {
@@ -239,12 +277,11 @@ public final class NodeAccess<S, M> implements Sender<M> {
   }
 
   private Sender<M> sender() {
-    return state.get().sender();
+    return components.get().invoker;
   }
 
-  /** For tests. */
   Peer peer(String name) {
-    return state.get().peer(name);
+    return components.get().peers.get(name);
   }
 
   @Override

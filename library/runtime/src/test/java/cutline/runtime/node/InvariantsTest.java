@@ -26,12 +26,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Damages a running node's fields, as a bug would, and expects an invariant to notice. */
 class InvariantsTest extends RestoreScene {
   /**
-   * Follows a path of fields and indexes from the epoch. At its end, adds to a number, shifts an
-   * enum or empties a collection.
+   * Follows a path of fields and indexes from the engine's components. At its end, adds to a
+   * number, shifts an enum or empties a collection.
    */
   private void damage(String path, int change) throws ReflectiveOperationException {
     Object value = a.engine;
-    for (String name : ("state." + path.replace("B.", "peers.peers.0.")).split("\\.", -1)) {
+    for (String name : ("components." + path.replace("B.", "peers.peers.0.")).split("\\.", -1)) {
       value =
           switch (value) {
             case List<?> list -> list.get(Integer.parseInt(name));
