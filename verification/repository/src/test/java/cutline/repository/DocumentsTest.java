@@ -24,6 +24,7 @@ class DocumentsTest {
 
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");
+  private static final Pattern PAGE = Pattern.compile("\\b(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
   private static final Pattern CLASS = Pattern.compile("`([A-Z][A-Za-z0-9]+(?:Test|IT))`");
 
   private static final Pattern METHOD = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`");
@@ -56,6 +57,22 @@ class DocumentsTest {
       }
     }
     assertThat(links).isGreaterThan(10);
+  }
+
+  @Test
+  void everyPageThatTheCodeMentionsExists() throws IOException {
+    int pages = 0;
+    for (Path source : sources(".+")) {
+      for (MatchResult page : PAGE.matcher(read(source)).results().toList()) {
+        pages++;
+        Path target = ROOT.resolve(page.group(1));
+        assertThat(target).as("mentioned in %s", source).exists();
+        if (page.group(2) != null) {
+          assertThat(anchors(target)).as("mentioned in %s", source).contains(page.group(2));
+        }
+      }
+    }
+    assertThat(pages).isGreaterThan(10);
   }
 
   @Test

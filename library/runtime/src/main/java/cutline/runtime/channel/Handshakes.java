@@ -14,14 +14,48 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Agrees on connections with other processes. The process that makes the connection says hello, the
- * other process answers with its own hello, and the next frame from the first process completes the
- * handshake. Only then does the new connection replace an earlier one.
+ * Decides which connections may carry channels. It must keep out a process that runs on an old copy
+ * of its store, and a second copy of a running process, because either could pay the same money
+ * twice.
  *
- * <p>A process that was started from an old copy of its state could spend the same money twice. To
- * prevent this, each process compares its logs with those of all reachable peers after every start,
- * before it completes any handshake. If a peer shows that the process's state is outdated, the
- * process completes no handshake at all.
+ * <pre>
+ *    dialer                                         listener
+ *                  ──────────── Hello ───────────▶
+ * 1                                                 check the hello
+ *                  ◀────── Hello or Refusal ──────
+ * 2  check the hello, and commit
+ *    the listener's incarnation
+ *                  ─────── Acknowledgement ──────▶
+ * 3                                                 commit the dialer's incarnation
+ * </pre>
+ *
+ * <p><b>Invariant:</b> a process has at most one established connection to each peer. The two are
+ * in the same epoch, their logs agreed in the hellos, and neither knows a later {@link Incarnation}
+ * of the other. {@link HelloVerdict} checks this.
+ *
+ * <p>A process can't see that its own store is old, but its peers can. Nothing leaves a process
+ * before its commit, so its newest store has everything that a peer has heard from it. If a hello
+ * shows that it has forgotten an entry that it once sent or acknowledged, it is <i>outdated</i>,
+ * and closes all connections. Only some peers may be able to tell. So after a start, a process
+ * gives every peer a chance to object before it completes any handshake. It doesn't wait for those
+ * that it can't reach, so an old copy goes unnoticed while all its witnesses are offline.
+ *
+ * <p>A crash leaves this behind:
+ *
+ * <ul>
+ *   <li><b>Either side, before commit 2:</b> no record of the other's new incarnation. The
+ *       handshake ends with its connection, and the dialer tries again.
+ *   <li><b>Either side, between commits 2 and 3:</b> a record at the dialer only. That locks nobody
+ *       out, because a process commits its own incarnation before its first hello, and restarts
+ *       with a higher one.
+ *   <li><b>Either side, after commit 3:</b> a connection that the peer may still believe in. The
+ *       peer can't tell a restart from a second copy, so it refuses the new incarnation until
+ *       shortly after the old connection has ended.
+ *   <li><b>An outdated process:</b> that finding, once it is committed. It holds after the restart,
+ *       until the same peer sends a hello that agrees.
+ * </ul>
+ *
+ * <p>{@code docs/internals/protocol.md#between-two-branches} has the rules on the wire.
  */
 public final class Handshakes {
 

@@ -36,18 +36,50 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes part in restoring the whole system to a snapshot, by two-phase commit. The coordinator asks
- * all members to prepare. A member that is ready makes its vote durable. Until it knows the
- * decision, its application can send only replies. When all members are ready, the coordinator
- * commits the start of a new epoch. This commit is the decision. The members learn of it from their
- * first handshake with a process in the new epoch.
+ * Takes part in restoring the whole system to a snapshot, by two-phase commit.
  *
- * <p>If a coordinator finds an undecided attempt after a restart, it aborts the attempt.
+ * <pre>
+ *    coordinator                                    each member
+ * 1  commit the attempt
+ *                  ─────── RestorePrepare ───────▶
+ * 2                                                 commit a promise to restore
+ *                  ◀──────── RestoreVote ─────────
+ * 3  once all have promised,
+ *    commit the new epoch
+ *                  ─── Hello from the new epoch ─▶
+ * 4                                                 commit the new epoch
+ * </pre>
  *
- * <p>The entries of a restore {@linkplain Peer#signal bypass the log}, so they may be lost or
- * repeated. On each new connection, the coordinator repeats its request, and a prepared member its
- * vote. A vote for any attempt but the current one is answered with an abort (presumed abort:
- * Mohan, Lindsay and Obermarck 1986).
+ * <p>Commit 3 is the decision. It needs no message of its own: a new epoch ends all connections, so
+ * a member learns of it in its next handshake with any process that is already there. If a member
+ * refuses, or the votes take too long, the coordinator sends {@code RestoreAbort} instead.
+ *
+ * <p><b>Invariant:</b> a process starts the new epoch only if every member has committed its
+ * promise, and a member keeps that promise until it learns the decision. So either all are
+ * restored, or none is. A promise means that the member keeps its part of the snapshot, and that
+ * its application sends only replies. It has no timeout, because the others may already be
+ * restored.
+ *
+ * <p>The entries of a restore {@linkplain Peer#signal bypass the log}, so that no backlog holds
+ * them up. They can therefore be lost, and each new connection repeats them. A crash leaves this
+ * behind:
+ *
+ * <ul>
+ *   <li><b>The coordinator, before commit 1:</b> nothing, and no member has been asked.
+ *   <li><b>The coordinator, between commits 1 and 3:</b> an attempt without its votes. The members
+ *       that have promised wait until the coordinator is back. It then aborts the attempt, even if
+ *       all votes had arrived.
+ *   <li><b>A member, before commit 2:</b> nothing. It is asked again if it returns before the
+ *       coordinator gives up.
+ *   <li><b>A member, between commits 2 and 4:</b> the promise. Back in its old epoch, it votes
+ *       again, or finds that the restore was decided. If the attempt is over, its vote is answered
+ *       with an abort, so the coordinator needn't store failed attempts (presumed abort: Mohan,
+ *       Lindsay and Obermarck 1986).
+ *   <li><b>Anyone, after commit 3 or 4:</b> the new epoch. Rolling back the keyed state takes
+ *       further commits, and the next start finishes that before it does anything else.
+ * </ul>
+ *
+ * <p>{@code docs/internals/protocol.md#restoring-a-snapshot} has the rules on the wire.
  */
 public final class RestoreProtocol implements Handshakes.Restores {
 
