@@ -12,7 +12,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the Java code in the library's pages in docs/use. */
+/** Checks the Java code in the README, and in the library's pages in docs/use. */
 class GuideTest {
 
   private static final Path TUTORIAL = Path.of("../../docs/use/library.md");
@@ -50,19 +50,39 @@ class GuideTest {
   void allSnippetsCompile(@TempDir Path directory) throws Exception {
     String pages =
         Files.readString(TUTORIAL) + Files.readString(OPERATIONS) + Files.readString(REFERENCE);
-    List<String> blocks =
-        Pattern.compile("(?s)```java\n(.*?)```")
-            .matcher(pages)
-            .results()
-            .map(block -> block.group(1))
-            .toList();
+    List<String> blocks = javaBlocks(pages);
     assertThat(blocks).hasSizeGreaterThan(1);
     String source =
         blocks.getFirst()
             + "class Snippets { javax.sql.DataSource database; void run(Node<?, ?, Wallet> ann, Context<?> context, Codec<Long, Long> CODEC) throws Exception {{"
             + String.join("}{", blocks.subList(1, blocks.size()))
             + "}}}";
-    Path file = Files.writeString(directory.resolve("Wallet.java"), source);
+    assertCompiles(Files.writeString(directory.resolve("Wallet.java"), source));
+  }
+
+  @Test
+  void theReadmesSampleCompilesWithTheExample(@TempDir Path directory) throws Exception {
+    List<String> blocks = javaBlocks(Files.readString(Path.of("../../README.md")));
+    assertThat(blocks).hasSize(1);
+    String example =
+        Files.readString(Path.of("../../examples/warehouse/src/main/java/Warehouse.java"));
+    String source =
+        example.substring(0, example.lastIndexOf('}'))
+            + "static void readme() throws Exception {"
+            + blocks.getFirst()
+            + "}}";
+    assertCompiles(Files.writeString(directory.resolve("Warehouse.java"), source));
+  }
+
+  private static List<String> javaBlocks(String page) {
+    return Pattern.compile("(?s)```java\n(.*?)```")
+        .matcher(page)
+        .results()
+        .map(block -> block.group(1))
+        .toList();
+  }
+
+  private static void assertCompiles(Path file) {
     var errors = new ByteArrayOutputStream();
     String classes = System.getProperty("java.class.path");
     int status =
