@@ -60,7 +60,7 @@ class MachinesDocIT {
   @Test
   void branchesWithCertificates() throws Exception {
     String issue =
-        block("Certificates", 0) + "cp -a certificates ../two; cp -a certificates ../three";
+        block("With certificates", 0) + "cp -a certificates ../two; cp -a certificates ../three";
     assertThat(machines.on("one", issue).exitCode()).isZero();
     try (Program narrow =
         machines.on("one", "CUTLINE_TLS=certificates/A ./branch A 9000 --store memory")) {
@@ -69,7 +69,7 @@ class MachinesDocIT {
       assertThat(sockets.exitCode()).isZero();
       assertThat(sockets.out()).singleElement().asString().contains("127.0.0.1");
     }
-    List<Step> steps = steps("Certificates", "");
+    List<Step> steps = steps("With certificates", "");
     startBranches(steps);
     assertExact(steps.getLast());
   }
