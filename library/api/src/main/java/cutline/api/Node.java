@@ -341,8 +341,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   }
 
   /**
-   * Stops the node. All pending futures fail. If the node has a {@linkplain
-   * NodeBuilder#store(java.nio.file.Path) store}, the next start resumes from the stored state.
+   * Stops the node. All pending futures fail. Unless the node runs {@linkplain NodeBuilder#inMemory
+   * in memory}, the next start resumes from its store.
    */
   @Override
   public void close() {

@@ -79,7 +79,7 @@ public final class EventSubscriptions {
     subscriptions.remove(connection);
   }
 
-  // Only the node's thread may call the following methods.
+  // Only the engine's thread may call the following methods.
 
   private void begin(
       NodeAccess<BranchState, Transfer> access,

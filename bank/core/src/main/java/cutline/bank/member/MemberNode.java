@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * BankApplication}, into an {@link Engine} of the runtime, which provides the durable channels and
  * the snapshot algorithm.
  *
- * <p>Everything happens on the node's thread. Other threads use {@link #post} and {@link #call}.
+ * <p>Everything happens on the engine's thread. Other threads use {@link #post} and {@link #call}.
  */
 public final class MemberNode implements AutoCloseable {
 
@@ -165,7 +165,7 @@ public final class MemberNode implements AutoCloseable {
     return subscriptions;
   }
 
-  // While the node runs, only its thread may call the methods below.
+  // While the engine runs, only its thread may call the methods below.
 
   public BankApplication application() {
     return application;

@@ -14,45 +14,50 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which connections may carry channels. It must keep out a process that runs on an old copy
- * of its store, and a second copy of a running process, because either could pay the same money
- * twice.
+ * Decides which connections may carry channels. It looks for processes that could pay the same
+ * money twice: one that runs on an old copy of its store, and a second copy of a running process.
+ *
+ * <p>A hello names its sender's {@link Incarnation}, whose number rises with each start, and its
+ * epoch, which rises with each restore. It also says which entries the sender has sent and
+ * received.
  *
  * <pre>
  *    dialer                                         listener
  *                  ──────────── Hello ───────────▶
- * 1                                                 check the hello
+ *                                                   check the hello
  *                  ◀────── Hello or Refusal ──────
- * 2  check the hello, and commit
+ * 1  check the hello, and commit
  *    the listener's incarnation
- *                  ─────── Acknowledgement ──────▶
- * 3                                                 commit the dialer's incarnation
+ *                  ── Acknowledgement or Refusal ▶
+ * 2                                                 commit the dialer's incarnation
  * </pre>
  *
- * <p><b>Invariant:</b> a process has at most one established connection to each peer. The two are
- * in the same epoch, their logs agreed in the hellos, and neither knows a later {@link Incarnation}
- * of the other. {@link HelloVerdict} checks this.
+ * <p><b>Invariant:</b> entries flow only on a connection whose hellos both passed {@link
+ * HelloVerdict}: the two processes were in the same epoch, neither had forgotten an entry that the
+ * other knew of, and neither had been superseded by an incarnation that the other knew of.
  *
- * <p>A process can't see that its own store is old, but its peers can. Nothing leaves a process
- * before its commit, so its newest store has everything that a peer has heard from it. If a hello
- * shows that it has forgotten an entry that it once sent or acknowledged, it is <i>outdated</i>,
- * and closes all connections. Only some peers may be able to tell. So after a start, a process
- * gives every peer a chance to object before it completes any handshake. It doesn't wait for those
- * that it can't reach, so an old copy goes unnoticed while all its witnesses are offline.
+ * <p><b>An old copy</b> looks fine from the inside, but a peer can be a witness. Nothing leaves a
+ * process before its commit, so it can't forget an entry that it has sent or acknowledged, unless
+ * its store is old. If the hellos show such a gap, the process is <i>outdated</i>, and has no
+ * connections from then on. Not every peer is a witness, so a starting process holds back its last
+ * frame of each handshake until it has tried all peers that it dials, and has waited briefly for
+ * the others. If no witness is among those that it meets, the old copy goes unnoticed for now.
+ *
+ * <p><b>A second copy</b> is refused by each peer that is connected to the first. While it is
+ * refused in this way, it completes no new handshake with any other peer either.
  *
  * <p>A crash leaves this behind:
  *
  * <ul>
- *   <li><b>Either side, before commit 2:</b> no record of the other's new incarnation. The
+ *   <li><b>Either side, before commit 1:</b> no record of the other's new incarnation. The
  *       handshake ends with its connection, and the dialer tries again.
- *   <li><b>Either side, between commits 2 and 3:</b> a record at the dialer only. That locks nobody
- *       out, because a process commits its own incarnation before its first hello, and restarts
- *       with a higher one.
- *   <li><b>Either side, after commit 3:</b> a connection that the peer may still believe in. The
- *       peer can't tell a restart from a second copy, so it refuses the new incarnation until
- *       shortly after the old connection has ended.
- *   <li><b>An outdated process:</b> that finding, once it is committed. It holds after the restart,
- *       until the same peer sends a hello that agrees.
+ *   <li><b>Either side, later:</b> a record at the dialer, and after commit 2 at both. The
+ *       restarted process has a higher number than any record, because it commits its number before
+ *       its first hello. But a peer that still believes in the old connection takes it for a second
+ *       copy, until shortly after the transport has reported that connection's end.
+ *   <li><b>An outdated process:</b> the witness's objection, once it is committed. So a restart on
+ *       the same store doesn't help, even if the witness is offline. Only a later hello from that
+ *       witness can lift the objection.
  * </ul>
  *
  * <p>{@code docs/internals/protocol.md#between-two-branches} has the rules on the wire.

@@ -22,40 +22,41 @@ import org.jspecify.annotations.Nullable;
 /**
  * Another process, with the channels in both directions and the {@link Link} that carries them.
  *
- * <p>A channel makes each entry take effect exactly once, although connections break and processes
- * crash. The sender numbers its entries, and keeps them in its {@link Outbox} until they are
- * acknowledged. The receiver remembers the numbers that it has {@link #received}, and drops an
+ * <p>A channel carries <i>entries</i>: the application's messages, and the snapshots' markers,
+ * reports and decisions. Each takes effect exactly once, although connections break and processes
+ * crash. The sender numbers its entries, and keeps them in a log, the {@link Outbox}, until they
+ * are acknowledged. The receiver remembers the numbers that it has {@link #received}, and drops an
  * entry that it already has.
  *
  * <pre>
  *    sender                                         receiver
- * 1  commit entry 7, together with
- *    the call that sent it
- *                  ─────────── Entry 7 ──────────▶
+ * 1  commit entry n, together with
+ *    the change that caused it
+ *                  ─────────── Entry n ──────────▶
  * 2                                                 commit its effect, together
- *                                                   with the number 7
- *                  ◀───── Acknowledgement 7 ──────
- * 3  delete entry 7, in a later commit
+ *                                                   with the number n
+ *                  ◀───── Acknowledgement n ──────
+ * 3  delete entry n, in a later commit
  * </pre>
  *
- * <p><b>Invariant:</b> within an epoch, a committed entry is in the sender's store, or its effect
- * and its number are in the receiver's, or both. It holds because each arrow leaves only after the
- * commit above it. A message that the application fails on is no exception: its effect is that the
- * receiver stores it for a later delivery.
+ * <p><b>Invariant:</b> a committed entry is in the sender's store, or its effect and its number are
+ * in the receiver's, or both. That holds because each arrow leaves only after the commit above it.
+ * If the application can't handle a message, the effect is that the receiver stores the message for
+ * a retry. Only a restore discards entries, because it resets all channels.
  *
  * <p>A crash loses everything since the last commit, and ends the connection. The next one begins
  * with {@linkplain Handshakes hellos}, in which each side says what it has received. That counts as
  * an acknowledgement, and the sender then sends the rest. So a crash leaves this behind:
  *
  * <ul>
- *   <li><b>The sender, before commit 1:</b> nothing. The call is lost with its entry. Nobody has
- *       seen the number 7, so the next entry can have it.
+ *   <li><b>The sender, before commit 1:</b> nothing. The change is lost with its entry. Nobody has
+ *       seen the number n, so the next entry can have it.
  *   <li><b>The sender, between commits 1 and 3:</b> the entry. It is sent again only if the
  *       receiver's hello lacks it.
  *   <li><b>The receiver, before commit 2:</b> neither the effect nor the number. The entry is sent
  *       again, and takes effect then.
- *   <li><b>The receiver, after commit 2:</b> both. If the acknowledgement was lost, the hello
- *       replaces it.
+ *   <li><b>The receiver, after commit 2:</b> both. Even if the acknowledgement never left, the next
+ *       hello tells the sender.
  * </ul>
  *
  * <p>{@code docs/internals/protocol.md#entries} has the rules on the wire.

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The components of an {@link Engine}, as loaded from its store. They last for one incarnation: a
- * restore replaces them with new ones, just as a restart does.
+ * The components that an {@link Engine} loads from its store. They last for one incarnation: after
+ * a restore, the engine loads them again, and keeps only the keyed state and the context.
  */
 final class Components<S, M> {
 
@@ -52,8 +52,8 @@ final class Components<S, M> {
    *   <li>{@code local} comes first, because it refuses another process's store. That must happen
    *       before {@code finishRestore}, the only load that may commit.
    *   <li>{@code snapshots.load} drops old cuts of the keyed state, so it follows everything that
-   *       needs one: {@code finishRestore} goes back to a cut, and {@code restores.load} pins the
-   *       cut that this process has promised to restore.
+   *       needs one: {@code finishRestore} restores a cut, and {@code restores.load} pins the cut
+   *       that this process has promised to restore.
    *   <li>{@code invoker.at} precedes {@code snapshots.load}, which takes the time from there.
    *   <li>Stored messages wait for {@link #resume}. Delivering them needs all components, and the
    *       engine's thread.
@@ -84,7 +84,7 @@ final class Components<S, M> {
     restores = new RestoreProtocol(context, local, peers, snapshots, initiator);
     fetcher = new KeyedStateFetcher(context, peers, snapshots::piece);
     handshakes = new Handshakes(context, local, nonce, peers, restores, halt, earlier != null);
-    dispatcher = new EntryDispatcher(this);
+    dispatcher = new EntryDispatcher(context, this);
     inboxes = new Inboxes(undelivered, dispatcher::handleEntry);
     events.load();
     peers.load(now);
@@ -134,7 +134,7 @@ final class Components<S, M> {
     }
   }
 
-  void expire(long now) {
+  void endStep(long now) {
     initiator.expire(now);
     snapshots.expire(now);
     restores.at(now);

@@ -232,7 +232,7 @@ public final class Engine<S, M> {
     }
     access.rethrowBrokenInvariant();
     pauseIfTooSlow(clock);
-    components.expire(now);
+    components.endStep(now);
 
     try {
       if (!commit()) {
@@ -320,8 +320,9 @@ public final class Engine<S, M> {
    */
   private boolean commit() throws Store.StoreException {
     PeerSet peers = components.peers;
+    boolean hasApplicationChanged = components.invoker.save();
     boolean isUrgent =
-        components.invoker.save() || components.restores.isDecided() || ownerCheckAt <= now;
+        hasApplicationChanged || components.restores.isDecided() || ownerCheckAt <= now;
     if (!isUrgent && peers.mayWait(now) && components.events.mayWait(now)) {
       return false;
     }

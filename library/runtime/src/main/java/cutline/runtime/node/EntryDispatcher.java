@@ -21,9 +21,9 @@ final class EntryDispatcher {
   private final Components<?, ?> components;
   private final NodeContext<?, ?> context;
 
-  EntryDispatcher(Components<?, ?> components) {
+  EntryDispatcher(NodeContext<?, ?> context, Components<?, ?> components) {
     this.components = components;
-    this.context = components.context;
+    this.context = context;
   }
 
   void arrived(Mail.Arrived arrived, long now) {

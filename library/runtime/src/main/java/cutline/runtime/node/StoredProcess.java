@@ -30,7 +30,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Information about a process, read from its store while no {@link Engine} is using the store.
+ * Information about a process, read from its store while no {@link Engine} is using the store. The
+ * static methods also fill a new store, and restore one.
  *
  * @param epoch the number of restores so far
  * @param processes the names of all processes in the system

@@ -36,7 +36,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes part in restoring the whole system to a snapshot, by two-phase commit.
+ * Takes part in restoring the whole system to a snapshot, by two-phase commit. One process
+ * coordinates, and the others are the members. Each restore starts a new <i>epoch</i>, in which a
+ * process continues from its part of the snapshot, with empty logs and new connections.
  *
  * <pre>
  *    coordinator                                    each member
@@ -50,33 +52,34 @@ import org.jspecify.annotations.Nullable;
  * 4                                                 commit the new epoch
  * </pre>
  *
- * <p>Commit 3 is the decision. It needs no message of its own: a new epoch ends all connections, so
- * a member learns of it in its next handshake with any process that is already there. If a member
- * refuses, or the votes take too long, the coordinator sends {@code RestoreAbort} instead.
+ * <p>Commit 3 is the decision. It ends the coordinator's connections, and the news spreads with the
+ * ordinary handshakes that follow: a member learns it from any process that is already in the new
+ * epoch. If a member refuses, or the votes take too long, the coordinator sends {@code
+ * RestoreAbort} instead.
  *
  * <p><b>Invariant:</b> a process starts the new epoch only if every member has committed its
- * promise, and a member keeps that promise until it learns the decision. So either all are
- * restored, or none is. A promise means that the member keeps its part of the snapshot, and that
- * its application sends only replies. It has no timeout, because the others may already be
- * restored.
+ * promise, and a promise binds until the member learns the outcome. So either all are restored, or
+ * none is. A promise has no timeout, because the others may already be restored. While it binds,
+ * the member holds on to its part of the snapshot, and refuses to send new messages, which the
+ * restore would undo. It still handles those that arrive, and may reply to them.
  *
- * <p>The entries of a restore {@linkplain Peer#signal bypass the log}, so that no backlog holds
- * them up. They can therefore be lost, and each new connection repeats them. A crash leaves this
- * behind:
+ * <p>These three entries {@linkplain Peer#signal bypass the outbox}, so that no backlog holds them
+ * up. They can therefore be lost, so their senders repeat them on each new connection. A crash
+ * leaves this behind:
  *
  * <ul>
  *   <li><b>The coordinator, before commit 1:</b> nothing, and no member has been asked.
- *   <li><b>The coordinator, between commits 1 and 3:</b> an attempt without its votes. The members
- *       that have promised wait until the coordinator is back. It then aborts the attempt, even if
- *       all votes had arrived.
+ *   <li><b>The coordinator, between commits 1 and 3:</b> the attempt, but not the votes, which
+ *       aren't stored. The members that have promised wait until the coordinator restarts. It then
+ *       aborts the attempt, even if all votes had arrived.
  *   <li><b>A member, before commit 2:</b> nothing. It is asked again if it returns before the
  *       coordinator gives up.
- *   <li><b>A member, between commits 2 and 4:</b> the promise. Back in its old epoch, it votes
- *       again, or finds that the restore was decided. If the attempt is over, its vote is answered
- *       with an abort, so the coordinator needn't store failed attempts (presumed abort: Mohan,
- *       Lindsay and Obermarck 1986).
- *   <li><b>Anyone, after commit 3 or 4:</b> the new epoch. Rolling back the keyed state takes
- *       further commits, and the next start finishes that before it does anything else.
+ *   <li><b>A member, between commits 2 and 4:</b> the promise. After the restart, it votes again,
+ *       or learns of the new epoch. A vote for an unknown attempt is answered with an abort, so the
+ *       coordinator needn't store aborted ones (presumed abort: Mohan, Lindsay and Obermarck 1986).
+ *   <li><b>The coordinator after commit 3, or a member after commit 4:</b> the new epoch. Restoring
+ *       the keyed state takes further commits, which the next start finishes first. Members that
+ *       haven't heard wait until they meet a process in the new epoch.
  * </ul>
  *
  * <p>{@code docs/internals/protocol.md#restoring-a-snapshot} has the rules on the wire.

@@ -193,7 +193,7 @@ class FailingApplicationTest {
   }
 
   /**
-   * If the node refused an implausible message, the sender would send it again and again, and the
+   * If the engine refused an implausible message, the sender would send it again and again, and the
    * channel would be blocked forever.
    */
   @Test
@@ -336,8 +336,8 @@ class FailingApplicationTest {
   }
 
   /**
-   * If the node accepted nothing more from the coordinator, it would never learn the outcome of the
-   * restore.
+   * If the engine accepted nothing more from the coordinator, it would never learn the outcome of
+   * the restore.
    */
   @Test
   void aRestoreCanEndAlthoughTooManyMessagesAreBlocked() {
@@ -359,8 +359,8 @@ class FailingApplicationTest {
       (purse, from, coins, sender) -> assertThat(purse.pay(from, 1, 0, sender)).isEmpty();
 
   /**
-   * An application sends an answer only once. If the node refused the answer because of a restore,
-   * and the restore then failed, the answer would be missing.
+   * An application sends an answer only once. If the engine refused the answer because of a
+   * restore, and the restore then failed, the answer would be missing.
    */
   @Test
   void answersCanBeSentDuringARestore() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Damages a running node's fields, as a bug would, and expects an invariant to notice. */
+/** Damages a running engine's fields, as a bug would, and expects an invariant to notice. */
 class InvariantsTest extends RestoreScene {
   /**
    * Follows a path of fields and indexes from the engine's components. At its end, adds to a

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A peer sends plausible entries at random, and must never break one of the node's invariants.
+ * A peer sends plausible entries at random, and must never break one of the engine's invariants.
  * Unlike a fuzzer's bytes, these entries often get as far as complete snapshots and restores.
  */
 @Tag("repeated")

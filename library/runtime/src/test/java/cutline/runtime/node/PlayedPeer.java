@@ -44,24 +44,24 @@ final class PlayedPeer implements Connection {
     this.receiver = dials ? under.endpoint.accepted(this) : under.takeDial(name).connected(this);
   }
 
-  /** Returns a peer that has dialed the node, but hasn't sent anything yet. */
+  /** Returns a peer that has dialed the engine, but hasn't sent anything yet. */
   static PlayedPeer dials(NodeUnderTest under, String name) {
     return new PlayedPeer(under, name, true);
   }
 
-  /** Returns a peer that the node has dialed. The node notices in its next step. */
+  /** Returns a peer that the engine has dialed. The engine notices in its next step. */
   static PlayedPeer dialled(NodeUnderTest under, String name) {
     return new PlayedPeer(under, name, false);
   }
 
-  /** Returns a peer that the node has dialed, and that hasn't sent anything yet. */
+  /** Returns a peer that the engine has dialed, and that hasn't sent anything yet. */
   static PlayedPeer accepts(NodeUnderTest under, String name) {
     PlayedPeer peer = dialled(under, name);
     under.step();
     return peer;
   }
 
-  /** Connects a peer to the node for the first time, and completes the handshake. */
+  /** Connects a peer to the engine for the first time, and completes the handshake. */
   static PlayedPeer connected(NodeUnderTest under, String name) {
     if (under.isDialling(name)) {
       PlayedPeer peer = accepts(under, name);
@@ -71,20 +71,20 @@ final class PlayedPeer implements Connection {
     return peer.says(peer.hello()).says(acknowledgement(0));
   }
 
-  /** Answers the node's call as a peer that has sent this many entries, and received none. */
+  /** Answers the engine's call as a peer that has sent this many entries, and received none. */
   static PlayedPeer reconnected(NodeUnderTest under, String name, long sent) {
     PlayedPeer peer = accepts(under, name);
     return peer.says(hello(peer.greeting().setSent(sent)));
   }
 
-  /** Delivers the frames together, and lets the node handle them. */
+  /** Delivers the frames together, and lets the engine handle them. */
   PlayedPeer says(Frame... frames) {
     arrive(frames);
     under.step();
     return this;
   }
 
-  /** Delivers the frames together. The node handles them in its next step. */
+  /** Delivers the frames together. The engine handles them in its next step. */
   void arrive(Frame... frames) {
     try {
       for (Frame frame : frames) {

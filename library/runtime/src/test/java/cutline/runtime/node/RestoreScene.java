@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Connects node A to the peers B and C, which the test plays, and completes a snapshot that tests
+ * Connects engine A to the peers B and C, which the test plays, and completes a snapshot that tests
  * can restore.
  */
 abstract class RestoreScene {

@@ -89,7 +89,7 @@ class RestoredEpochTest extends RestoreScene {
   }
 
   /**
-   * If the node dialed a peer again before the last attempt had ended, the attempts would replace
+   * If the engine dialed a peer again before the last attempt had ended, the attempts would replace
    * each other, and none would succeed.
    */
   @Test

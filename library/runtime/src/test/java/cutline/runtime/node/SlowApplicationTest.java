@@ -7,7 +7,7 @@ import cutline.runtime.channel.Link;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** However slow the application is, the node must find time for its connections. */
+/** However slow the application is, the engine must find time for its connections. */
 class SlowApplicationTest {
 
   private static final long SLOW = StepClock.VERY_SLOW + 1;

@@ -38,7 +38,7 @@ import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * Connects a node to a peer through non-FIFO channels. On these channels, snapshots use Lai and
+ * Connects an engine to a peer through non-FIFO channels. On these channels, snapshots use Lai and
  * Yang's algorithm (1987).
  */
 class UnorderedChannelTest {
