@@ -41,7 +41,9 @@ import org.jspecify.annotations.Nullable;
  * its store is old. If the hellos show such a gap, the process is <i>outdated</i>, and has no
  * connections from then on. Not every peer is a witness, so a starting process holds back its last
  * frame of each handshake until it has tried all peers that it dials, and has waited briefly for
- * the others. If no witness is among those that it meets, the old copy goes unnoticed for now.
+ * the others. If no witness is among those that it meets, the old copy goes unnoticed for now. A
+ * new epoch starts without that wait, so a copy from the middle of a restore may also connect
+ * before it meets a witness.
  *
  * <p><b>A second copy</b> is refused by each peer that is connected to the first. While it is
  * refused in this way, it completes no new handshake with any other peer either.
@@ -57,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  *       copy, until shortly after the transport has reported that connection's end.
  *   <li><b>An outdated process:</b> the witness's objection, once it is committed. So a restart on
  *       the same store doesn't help, even if the witness is offline. Only a later hello from that
- *       witness can lift the objection.
+ *       witness, or a restore, can lift the objection.
  * </ul>
  *
  * <p>{@code docs/internals/protocol.md#between-two-branches} has the rules on the wire.
