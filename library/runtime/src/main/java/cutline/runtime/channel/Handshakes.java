@@ -38,28 +38,30 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>An old copy</b> looks fine from the inside, but a peer can be a witness. Nothing leaves a
  * process before its commit, so it can't forget an entry that it has sent or acknowledged, unless
- * its store is old. If the hellos show such a gap, the process is <i>outdated</i>, and has no
- * connections from then on. Not every peer is a witness, so a starting process holds back its last
- * frame of each handshake until it has tried all peers that it dials, and has waited briefly for
- * the others. If no witness is among those that it meets, the old copy goes unnoticed for now. A
- * new epoch starts without that wait, so a copy from the middle of a restore may also connect
- * before it meets a witness.
+ * its store is old. If the hellos show such a gap, the process stores that as the witness's
+ * objection. It is then <i>outdated</i>: it still compares hellos, but completes no handshake. The
+ * objection stands until a hello from that witness passes the check, or the process is restored.
  *
- * <p><b>A second copy</b> is refused by each peer that is connected to the first. While it is
- * refused in this way, it completes no new handshake with any other peer either.
+ * <p>Not every peer is a witness. So a starting process completes no handshake until it has tried
+ * all peers that it dials, and has waited briefly for those that dial it. An old copy can still pay
+ * twice if no witness is among them. It also can if it was copied during a restore, because it then
+ * enters the new epoch, which doesn't wait.
+ *
+ * <p><b>A second copy</b> is refused by each peer that it dials and that is connected to the first.
+ * Meanwhile, it completes no new handshake with any other peer either. A peer that has dialed the
+ * first doesn't dial again while that connection lasts, so it doesn't meet the copy.
  *
  * <p>A crash leaves this behind:
  *
  * <ul>
  *   <li><b>Either side, before commit 1:</b> no record of the other's new incarnation. The
  *       handshake ends with its connection, and the dialer tries again.
- *   <li><b>Either side, later:</b> a record at the dialer, and after commit 2 at both. The
- *       restarted process has a higher number than any record, because it commits its number before
- *       its first hello. But a peer that still believes in the old connection takes it for a second
- *       copy, until shortly after the transport has reported that connection's end.
- *   <li><b>An outdated process:</b> the witness's objection, once it is committed. So a restart on
- *       the same store doesn't help, even if the witness is offline. Only a later hello from that
- *       witness, or a restore, can lift the objection.
+ *   <li><b>Either side, after commit 1:</b> a record at the dialer, and after commit 2 at both. No
+ *       record keeps the restarted process out, because its new number is higher than any that it
+ *       has announced. But its peer may not have noticed the crash, and then takes it for a second
+ *       copy. That lasts until shortly after the transport has reported the old connection's end.
+ *   <li><b>An outdated process:</b> the objection, once it is committed. So a restart on the same
+ *       store doesn't help, even if the witness is offline.
  * </ul>
  *
  * <p>{@code docs/internals/protocol.md#between-two-branches} has the rules on the wire.

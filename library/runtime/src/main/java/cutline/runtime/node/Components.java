@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The components that an {@link Engine} loads from its store. They last for one incarnation: after
- * a restore, the engine loads them again, and keeps only the keyed state and the context.
+ * a restore, the engine loads them again, except for the keyed state and the context.
  */
 final class Components<S, M> {
 

@@ -63,9 +63,9 @@ import org.jspecify.annotations.Nullable;
  * the member holds on to its part of the snapshot, and refuses to send new messages, which the
  * restore would undo. It still handles those that arrive, and may reply to them.
  *
- * <p>These three entries {@linkplain Peer#signal bypass the outbox}, so that no backlog holds them
- * up. They can therefore be lost, so their senders repeat them on each new connection. A crash
- * leaves this behind:
+ * <p>The request, the votes and the abort {@linkplain Peer#signal bypass the outbox}, so that no
+ * backlog holds them up. They can therefore be lost, so their senders repeat them on each new
+ * connection. A crash leaves this behind:
  *
  * <ul>
  *   <li><b>The coordinator, before commit 1:</b> nothing, and no member has been asked.
