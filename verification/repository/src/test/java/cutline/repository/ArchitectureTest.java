@@ -4,8 +4,6 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.lang.conditions.ArchConditions.beDeclaredIn;
-import static com.tngtech.archunit.lang.conditions.ArchConditions.beFinal;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -227,7 +225,6 @@ class ArchitectureTest {
     assertThat(cutline.getPackage("cutline.bank").getClasses()).isEmpty();
   }
 
-  /** {@code Components} exists to hand the other classes to its package, so it may show them. */
   @Test
   void theRuntimesClassesKeepTheirFieldsToThemselves() {
     fields()
@@ -238,7 +235,6 @@ class ArchitectureTest {
             resideInAnyPackage(RUNTIME).and(JavaClass.Predicates.TOP_LEVEL_CLASSES))
         .should()
         .bePrivate()
-        .orShould(beDeclaredIn("cutline.runtime.node.Components").and(beFinal()))
         .check(cutline);
   }
 

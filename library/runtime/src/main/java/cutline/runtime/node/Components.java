@@ -17,6 +17,7 @@ import cutline.runtime.keyed.KeyedStateFetcher;
 import cutline.runtime.snapshot.Initiator;
 import cutline.runtime.snapshot.RestoreProtocol;
 import cutline.runtime.snapshot.SnapshotParticipant;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,25 +26,20 @@ import org.jspecify.annotations.Nullable;
  * The components that an {@link Engine} loads from its store. They last for one incarnation: after
  * a restore, the engine loads them again, except for the keyed state and the context.
  */
-final class Components<S, M> {
-
-  final NodeContext<S, M> context;
-  final LocalProcess local;
-  final PeerSet peers;
-  final CommittedEventReporter<S, M> events;
-  final KeyedState keyed;
-  final ApplicationInvoker<S, M> invoker;
-  final UndeliveredMessages<M> undelivered;
-  final SnapshotParticipant<S, M> snapshots;
-  final Initiator<S, M> initiator;
-  final RestoreProtocol restores;
-  final KeyedStateFetcher fetcher;
-  final Handshakes handshakes;
-  final TimerRunner<M> timers;
-  final EntryDispatcher dispatcher;
-  final Inboxes inboxes;
-
-  private boolean resumed;
+record Components<S, M>(
+    NodeContext<S, M> context,
+    LocalProcess local,
+    PeerSet peers,
+    CommittedEventReporter<S, M> events,
+    KeyedState keyed,
+    ApplicationInvoker<S, M> invoker,
+    UndeliveredMessages<M> undelivered,
+    SnapshotParticipant<S, M> snapshots,
+    Initiator<S, M> initiator,
+    RestoreProtocol restores,
+    KeyedStateFetcher fetcher,
+    Handshakes handshakes,
+    TimerRunner<M> timers) {
 
   /**
    * Loads the components. The order matters in these places:
@@ -61,31 +57,32 @@ final class Components<S, M> {
    *
    * @param earlier the components before a restore; {@code null} if the process has just started
    */
-  Components(
+  static <S, M> Components<S, M> load(
       NodeContext<S, M> context,
       BiConsumer<HaltCause, String> halt,
       long nonce,
       @Nullable Components<S, M> earlier,
       long now)
       throws Store.StoreException {
-    this.context = context;
-    local = LocalProcess.load(context);
-    peers = new PeerSet(context);
-    events = new CommittedEventReporter<>(context, local);
+    LocalProcess local = LocalProcess.load(context);
+    PeerSet peers = new PeerSet(context);
+    CommittedEventReporter<S, M> events = new CommittedEventReporter<>(context, local);
     // The entries may fill most of the heap, so a restore changes them in place.
-    keyed = earlier == null ? loadKeyedState(context) : earlier.keyed;
+    KeyedState keyed = earlier == null ? loadKeyedState(context) : earlier.keyed;
     keyed.finishRestore();
-    invoker = new ApplicationInvoker<>(context, peers, this::machine, events, keyed);
-    timers = new TimerRunner<>(context, invoker, keyed.timers());
-    undelivered = new UndeliveredMessages<>(context, invoker, events);
-    snapshots =
+    AtomicReference<SnapshotMachine<?>> machine = new AtomicReference<>();
+    ApplicationInvoker<S, M> invoker =
+        new ApplicationInvoker<>(context, peers, machine::get, events, keyed);
+    TimerRunner<M> timers = new TimerRunner<>(context, invoker, keyed.timers());
+    UndeliveredMessages<M> undelivered = new UndeliveredMessages<>(context, invoker, events);
+    SnapshotParticipant<S, M> snapshots =
         new SnapshotParticipant<>(context, local, peers, events, keyed, invoker, undelivered);
-    initiator = new Initiator<>(context, local, peers, snapshots, nonce);
-    restores = new RestoreProtocol(context, local, peers, snapshots, initiator);
-    fetcher = new KeyedStateFetcher(context, peers, snapshots::piece);
-    handshakes = new Handshakes(context, local, nonce, peers, restores, halt, earlier != null);
-    dispatcher = new EntryDispatcher(context, this);
-    inboxes = new Inboxes(undelivered, dispatcher::handleEntry);
+    machine.set(snapshots.machine());
+    Initiator<S, M> initiator = new Initiator<>(context, local, peers, snapshots, nonce);
+    RestoreProtocol restores = new RestoreProtocol(context, local, peers, snapshots, initiator);
+    KeyedStateFetcher fetcher = new KeyedStateFetcher(context, peers, snapshots::piece);
+    Handshakes handshakes =
+        new Handshakes(context, local, nonce, peers, restores, halt, earlier != null);
     events.load();
     peers.load(now);
     invoker.at(now);
@@ -95,6 +92,20 @@ final class Components<S, M> {
     invoker.load();
     initiator.load(now);
     local.save(local.lastSnapshot());
+    return new Components<>(
+        context,
+        local,
+        peers,
+        events,
+        keyed,
+        invoker,
+        undelivered,
+        snapshots,
+        initiator,
+        restores,
+        fetcher,
+        handshakes,
+        timers);
   }
 
   private static KeyedState loadKeyedState(NodeContext<?, ?> context) throws Store.StoreException {
@@ -123,15 +134,12 @@ final class Components<S, M> {
     peers.takeOver(earlier.peers);
   }
 
-  /** At the first step, continues the work that was in the store. Later calls do nothing. */
+  /** Continues the work that was in the store. Call this once, in the first step. */
   void resume(long now, StepClock clock) {
-    if (!resumed) {
-      resumed = true;
-      undelivered.replay(clock::isOutOfTime);
-      events.reportStart();
-      snapshots.abandonIfLarge();
-      initiator.abortIfLarge(now);
-    }
+    undelivered.replay(clock::isOutOfTime);
+    events.reportStart();
+    snapshots.abandonIfLarge();
+    initiator.abortIfLarge(now);
   }
 
   void endStep(long now) {

@@ -64,6 +64,8 @@ public final class Engine<S, M> {
   private final Mailbox mailbox = new Mailbox();
   private final long nonce;
   private Components<S, M> components;
+  private EntryDispatcher dispatcher;
+  private boolean isResumed;
   private long tickRetryAt = Long.MIN_VALUE;
   private long now;
 
@@ -104,7 +106,8 @@ public final class Engine<S, M> {
     this.transport = transport;
     this.now = time;
     this.nonce = config.random().getAsLong();
-    this.components = new Components<>(context, this::halt, nonce, null, now);
+    this.components = Components.load(context, this::halt, nonce, null, now);
+    this.dispatcher = new EntryDispatcher(components);
   }
 
   /**
@@ -156,7 +159,7 @@ public final class Engine<S, M> {
 
   /** For tests: sets whether this engine trusts its stored state without asking its peers. */
   void trustState(boolean trust) {
-    components.handshakes.trustState(trust);
+    components.handshakes().trustState(trust);
   }
 
   /**
@@ -164,7 +167,7 @@ public final class Engine<S, M> {
    * name, a space and their key. A removed entry is {@code null}.
    */
   public Map<String, @Nullable Object> keyedChanges() {
-    return components.invoker.keyedChanges();
+    return components.invoker().keyedChanges();
   }
 
   /** Sets an action that tells the driver of new mail. It runs on the thread that brings it. */
@@ -196,7 +199,7 @@ public final class Engine<S, M> {
     IntPredicate mustYield =
         tasks ->
             tasks % TASK_STRIDE == 0
-                ? clock.isOutOfTime() || components.inboxes.hasWork()
+                ? clock.isOutOfTime() || dispatcher.inboxes().hasWork()
                 : clock.isOverdue(0);
     step(time, () -> mailbox.drain(mustYield, this::handle), clock);
   }
@@ -215,20 +218,23 @@ public final class Engine<S, M> {
     }
     now = time;
     thread = Thread.currentThread();
-    components.inboxes.beginStep(now < pausedUntil, context.store().waitsForDisk(), clock);
-    components.invoker.at(now);
-    components.resume(now, clock);
+    dispatcher.inboxes().beginStep(now < pausedUntil, context.store().waitsForDisk(), clock);
+    components.invoker().at(now);
+    if (!isResumed) {
+      isResumed = true;
+      components.resume(now, clock);
+    }
 
     applyMail.run();
     if (isHalted()) {
       return;
     }
-    components.inboxes.work();
+    dispatcher.inboxes().work();
     if (nextTick() <= now) {
       tick();
     }
     if (earliestTick() <= now) {
-      components.timers.fireDue(now, clock);
+      components.timers().fireDue(now, clock);
     }
     access.rethrowBrokenInvariant();
     pauseIfTooSlow(clock);
@@ -243,16 +249,16 @@ public final class Engine<S, M> {
       return;
     }
     release();
-    RestoreProtocol.State.Decided decision = components.restores.decision();
+    RestoreProtocol.State.Decided decision = components.restores().decision();
     if (decision != null) {
       startEpoch(decision, clock);
     }
   }
 
   private void handle(Mail item) {
-    Handshakes handshakes = components.handshakes;
+    Handshakes handshakes = components.handshakes();
     switch (item) {
-      case Mail.Arrived arrived -> components.dispatcher.arrived(arrived, now);
+      case Mail.Arrived arrived -> dispatcher.arrived(arrived, now);
       case Mail.Task task -> {
         // A process that has been replaced must not answer from its old state.
         checkOwnerAt(now);
@@ -272,7 +278,7 @@ public final class Engine<S, M> {
 
   /** Runs an action as a call to the application, and returns whether it succeeded. */
   private boolean run(Runnable action, Consumer<Exception> failed) {
-    Exception failure = components.invoker.call(action);
+    Exception failure = components.invoker().call(action);
     if (failure != null) {
       context.afterCommit(() -> failed.accept(failure));
     }
@@ -284,7 +290,7 @@ public final class Engine<S, M> {
    * now.
    */
   private long earliestTick() {
-    return components.peers.restoring() == null && components.handshakes.trustsState()
+    return components.peers().restoring() == null && components.handshakes().trustsState()
         ? pausedUntil
         : Long.MAX_VALUE;
   }
@@ -306,7 +312,7 @@ public final class Engine<S, M> {
   }
 
   private void pauseIfTooSlow(StepClock clock) {
-    if (clock.isVerySlow() && !components.peers.list().stream().allMatch(Peer::isConnected)) {
+    if (clock.isVerySlow() && !components.peers().list().stream().allMatch(Peer::isConnected)) {
       pausedUntil = now + clock.elapsed() + PAUSE_TIME;
     }
   }
@@ -319,21 +325,21 @@ public final class Engine<S, M> {
    * nothing has changed, this method asks the store.
    */
   private boolean commit() throws Store.StoreException {
-    PeerSet peers = components.peers;
-    boolean hasApplicationChanged = components.invoker.save();
+    PeerSet peers = components.peers();
+    boolean hasApplicationChanged = components.invoker().save();
     boolean isUrgent =
-        hasApplicationChanged || components.restores.isDecided() || ownerCheckAt <= now;
-    if (!isUrgent && peers.mayWait(now) && components.events.mayWait(now)) {
+        hasApplicationChanged || components.restores().isDecided() || ownerCheckAt <= now;
+    if (!isUrgent && peers.mayWait(now) && components.events().mayWait(now)) {
       return false;
     }
     BufferedStore store = context.store();
-    components.events.save();
-    components.snapshots.save();
+    components.events().save();
+    components.snapshots().save();
     if (!store.isEmpty() || peers.isChanged()) {
       peers.save(store, components.machine());
       store.commit();
       peers.committed();
-      components.keyed.committed();
+      components.keyed().committed();
     } else if (ownerCheckAt <= now) {
       store.checkOwner();
     } else {
@@ -374,16 +380,16 @@ public final class Engine<S, M> {
   }
 
   private void transmit() {
-    UndeliveredMessages<M> undelivered = components.undelivered;
+    UndeliveredMessages<M> undelivered = components.undelivered();
     NodeListener<S, M> listener = context.listener();
-    for (Peer peer : components.peers) {
+    for (Peer peer : components.peers()) {
       String name = peer.name();
       peer.transmit(now, undelivered.stopReason(name));
       listener.measured(name, peer.backlog(), undelivered.isBlocked(name));
       peer.reconnect(transport, mailbox, now);
     }
-    boolean isUpToDate = components.peers.outdatedReason() == null;
-    listener.measuredSelf(components.keyed.timers().earliest(), isUpToDate);
+    boolean isUpToDate = components.peers().outdatedReason() == null;
+    listener.measuredSelf(components.keyed().timers().earliest(), isUpToDate);
   }
 
   /** Restores this process to its part of a snapshot, with empty logs. */
@@ -398,12 +404,14 @@ public final class Engine<S, M> {
           attempt.id(),
           0,
           decision.request());
-      components = new Components<>(context, this::halt, nonce, before, now);
+      components = Components.load(context, this::halt, nonce, before, now);
     } catch (Store.StoreException e) {
       halt(HaltCause.STORE, "a restore could not be made durable: " + e.getMessage());
       return;
     }
     components.takeOver(before, decision);
+    dispatcher = new EntryDispatcher(components);
+    isResumed = false;
     pausedUntil = Long.MIN_VALUE;
     context.afterCommit(() -> context.listener().restored(attempt.snapshot()));
     // Delivers the messages that were in flight, commits the result, and dials the peers.
@@ -412,8 +420,8 @@ public final class Engine<S, M> {
 
   /** Returns when {@link #step} must be called next, even if nothing arrives in the mailbox. */
   public long nextStep() {
-    long work = components.inboxes.hasWork() ? Math.max(now, pausedUntil) : Long.MAX_VALUE;
-    work = Math.min(work, Math.max(earliestTick(), components.timers.nextAction(now)));
+    long work = dispatcher.inboxes().hasWork() ? Math.max(now, pausedUntil) : Long.MAX_VALUE;
+    work = Math.min(work, Math.max(earliestTick(), components.timers().nextAction(now)));
     work = Math.min(work, ownerCheckAt);
     return Math.min(nextTick(), work == now ? now : Math.min(work, components.nextDeadline(now)));
   }
@@ -433,7 +441,7 @@ public final class Engine<S, M> {
   void halt(HaltCause cause, String reason) {
     if (!isHalted()) {
       mailbox.close();
-      components.peers.forEach(Peer::disconnect);
+      components.peers().forEach(Peer::disconnect);
       context.listener().halted(cause, context.name() + " stops: " + reason);
     }
   }

@@ -20,17 +20,23 @@ final class EntryDispatcher {
 
   private final Components<?, ?> components;
   private final NodeContext<?, ?> context;
+  private final Inboxes inboxes;
 
-  EntryDispatcher(NodeContext<?, ?> context, Components<?, ?> components) {
+  EntryDispatcher(Components<?, ?> components) {
     this.components = components;
-    this.context = context;
+    this.context = components.context();
+    this.inboxes = new Inboxes(components.undelivered(), this::handleEntry);
+  }
+
+  Inboxes inboxes() {
+    return inboxes;
   }
 
   void arrived(Mail.Arrived arrived, long now) {
     Session session = arrived.session();
-    Peer peer = components.peers.connectedBy(session);
+    Peer peer = components.peers().connectedBy(session);
     if (peer == null) {
-      peer = components.handshakes.agreed(session);
+      peer = components.handshakes().agreed(session);
     }
     if (peer != null) {
       acknowledged(peer, arrived, now);
@@ -42,13 +48,13 @@ final class EntryDispatcher {
         session.handled(numbered);
         applyOrReject(peer, numbered.entry(), now);
       } else {
-        components.inboxes.add(peer, session, numbered);
-        if (components.undelivered.isFull(peer.name())) {
+        inboxes.add(peer, session, numbered);
+        if (components.undelivered().isFull(peer.name())) {
           peer.acknowledgeBy(now); // Tells the peer why its entry has to wait.
         }
       }
     }
-    components.inboxes.work();
+    inboxes.work();
   }
 
   private void acknowledged(Peer peer, Mail.Arrived arrived, long now) {
@@ -70,8 +76,8 @@ final class EntryDispatcher {
             || entry.hasReport());
   }
 
-  void handleEntry(Peer peer, Mail.Numbered numbered) {
-    long now = components.invoker.now();
+  private void handleEntry(Peer peer, Mail.Numbered numbered) {
+    long now = components.invoker().now();
     Entry entry = numbered.entry();
     peer.oweAcknowledgement(entry, now);
     if (peer.received().contains(entry.getNumber())) {
@@ -104,7 +110,7 @@ final class EntryDispatcher {
             Warning.Kind.PROTOCOL_ERROR,
             "%s closed the connection to %s (%s): %s"
                 .formatted(context.name(), peer.name(), session.remote(), what)));
-    components.peers.disconnect(peer);
+    components.peers().disconnect(peer);
   }
 
   /** Handles an entry from a peer. If this method throws an exception, nothing has changed. */
@@ -117,21 +123,22 @@ final class EntryDispatcher {
           throw new MalformedException(
               "a message that carries snapshot ids, although the channel is FIFO");
         }
-        components.snapshots.messageArrived(peer, entry, carried);
+        components.snapshots().messageArrived(peer, entry, carried);
       }
       case MARKER -> {
         requireChannel(peer);
-        components.snapshots.markerArrived(
-            peer, entry.getNumber(), WireMessages.marker(entry.getMarker()));
+        components
+            .snapshots()
+            .markerArrived(peer, entry.getNumber(), WireMessages.marker(entry.getMarker()));
       }
-      case REPORT -> components.initiator.reportArrived(peer.name(), entry.getReport(), now);
-      case DECISION -> components.snapshots.decisionArrived(peer, entry.getDecision());
+      case REPORT -> components.initiator().reportArrived(peer.name(), entry.getReport(), now);
+      case DECISION -> components.snapshots().decisionArrived(peer, entry.getDecision());
       case RESTORE_PREPARE ->
-          components.restores.prepareArrived(peer, entry.getRestorePrepare(), now);
-      case RESTORE_VOTE -> components.restores.voteArrived(peer, entry.getRestoreVote());
-      case RESTORE_ABORT -> components.restores.abortArrived(peer, entry.getRestoreAbort());
-      case KEYED_REQUEST -> components.fetcher.requestArrived(peer, entry.getKeyedRequest());
-      case KEYED_PIECE -> components.fetcher.pieceArrived(peer, entry.getKeyedPiece());
+          components.restores().prepareArrived(peer, entry.getRestorePrepare(), now);
+      case RESTORE_VOTE -> components.restores().voteArrived(peer, entry.getRestoreVote());
+      case RESTORE_ABORT -> components.restores().abortArrived(peer, entry.getRestoreAbort());
+      case KEYED_REQUEST -> components.fetcher().requestArrived(peer, entry.getKeyedRequest());
+      case KEYED_PIECE -> components.fetcher().pieceArrived(peer, entry.getKeyedPiece());
       case CONTENT_NOT_SET -> throw new MalformedException("an entry without content");
     }
   }

@@ -60,7 +60,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
   public Initiation initiate(String request, Duration timeout) {
     Objects.requireNonNull(request, "a snapshot needs a request id");
     try {
-      return components.get().initiator.initiate(request, timeout, settle(timeout));
+      return components.get().initiator().initiate(request, timeout, settle(timeout));
     } catch (AssertionError e) {
       throw remember(e);
     }
@@ -73,7 +73,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * @param request the request id
    */
   public void cancel(String request) {
-    components.get().initiator.cancel(request);
+    components.get().initiator().cancel(request);
   }
 
   /**
@@ -100,7 +100,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
       throw new IllegalArgumentException("a restore needs a request id");
     }
     try {
-      components.get().restores.begin(request, snapshot, tag, timeout, settle(timeout));
+      components.get().restores().begin(request, snapshot, tag, timeout, settle(timeout));
     } catch (AssertionError e) {
       throw remember(e);
     }
@@ -108,27 +108,27 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   /** Returns how long a snapshot or restore with this timeout may take if messages are delayed. */
   public Duration totalTimeout(Duration timeout) {
-    return components.get().context.totalTimeout(timeout);
+    return components.get().context().totalTimeout(timeout);
   }
 
   /** Returns the snapshot that this process has agreed to restore; empty if none is pending. */
   public Optional<SnapshotId> restoring() {
-    return Optional.ofNullable(components.get().peers.restoring());
+    return Optional.ofNullable(components.get().peers().restoring());
   }
 
   /** Returns how many times the system has been restored. */
   public long epoch() {
-    return components.get().local.epoch();
+    return components.get().local().epoch();
   }
 
   /** Returns the snapshot that the current epoch started from; empty in epoch 0. */
   public Optional<SnapshotId> restored() {
-    return Optional.ofNullable(components.get().local.restored());
+    return Optional.ofNullable(components.get().local().restored());
   }
 
   /** Returns this process's part of a snapshot; empty if it is unfinished or no longer stored. */
   public Optional<LocalSnapshot<S, M>> part(SnapshotId id) {
-    return components.get().snapshots.part(id);
+    return components.get().snapshots().part(id);
   }
 
   /**
@@ -141,17 +141,17 @@ public final class NodeAccess<S, M> implements Sender<M> {
    */
   public void fetchKeyedState(
       SnapshotId id, Duration timeout, CompletableFuture<SortedMap<String, ByteString>> result) {
-    components.get().fetcher.begin(id, timeout, settle(timeout), result);
+    components.get().fetcher().begin(id, timeout, settle(timeout), result);
   }
 
   /** Returns the complete snapshots that this process can restore, sorted by id. */
   public List<TaggedId> restorable() {
-    return components.get().snapshots.restorable();
+    return components.get().snapshots().restorable();
   }
 
   /** Returns the message at the head of each blocked channel, sorted by sender. */
   public List<BlockedMessage<M>> blockedMessages() {
-    return components.get().undelivered.list();
+    return components.get().undelivered().list();
   }
 
   /**
@@ -175,9 +175,9 @@ public final class NodeAccess<S, M> implements Sender<M> {
   private void unblock(Consumer<UndeliveredMessages<M>> action) {
     Components<S, M> current = components.get();
     try {
-      current.invoker.settle();
-      action.accept(current.undelivered);
-      current.invoker.settle();
+      current.invoker().settle();
+      action.accept(current.undelivered());
+      current.invoker().settle();
     } catch (AssertionError e) {
       throw remember(e);
     }
@@ -185,12 +185,12 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   /** Throws an {@link EngineRefusedException} if this process knows that its state is outdated. */
   public void requireUpToDate() {
-    components.get().peers.requireUpToDate();
+    components.get().peers().requireUpToDate();
   }
 
   /** Throws an {@link EngineRefusedException} while this process is {@link #restoring}. */
   public void requireNoRestore() {
-    components.get().peers.requireNoRestore();
+    components.get().peers().requireNoRestore();
   }
 
   /** Returns the snapshots whose results this process doesn't know yet. */
@@ -198,7 +198,8 @@ public final class NodeAccess<S, M> implements Sender<M> {
     Components<S, M> current = components.get();
     SnapshotMachine<?> machine = current.machine();
     return machine.undecided().stream()
-        .map(id -> new OpenSnapshot(id, machine.closedChannels(id), current.initiator.reported(id)))
+        .map(id ->
+            new OpenSnapshot(id, machine.closedChannels(id), current.initiator().reported(id)))
         .toList();
   }
 
@@ -210,7 +211,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    *     the observer
    */
   public void observe(@Nullable Consumer<ProcessEvent<S, M>> by) {
-    components.get().events.observe(by);
+    components.get().events().observe(by);
   }
 
   /**
@@ -218,13 +219,13 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * StoredProcess#storedValue} can read the value.
    */
   public void store(String key, byte[] value) {
-    components.get().context.store().put(StoreKey.KEPT.key(key), value);
+    components.get().context().store().put(StoreKey.KEPT.key(key), value);
   }
 
   /** Returns the other processes, sorted by name. */
   public List<PeerStatus> peers() {
     Components<S, M> current = components.get();
-    return current.peers.list().stream()
+    return current.peers().list().stream()
         .map(peer ->
             new PeerStatus(
                 peer.name(),
@@ -232,7 +233,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
                 peer.incarnation() != null,
                 current.machine().sentTo(peer.index()),
                 current.machine().receivedFrom(peer.index()),
-                current.undelivered.count(peer.name())))
+                current.undelivered().count(peer.name())))
         .toList();
   }
 
@@ -245,7 +246,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
     try {
       for (byte[] frame : peer(to).backlogInMemory()) {
         byte[] message = WireMessages.parse(frame).getEntry().getMessage().toByteArray();
-        messages.add(components.get().context.codec().decodeMessage(message));
+        messages.add(components.get().context().codec().decodeMessage(message));
       }
       return messages;
     } catch (MalformedException e) {
@@ -259,7 +260,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
       throw new IllegalArgumentException(
           "the timeout must be between zero and one day, not " + timeout);
     }
-    ApplicationInvoker<S, M> invoker = components.get().invoker;
+    ApplicationInvoker<S, M> invoker = components.get().invoker();
     invoker.settle();
     return invoker.now();
   }
@@ -277,11 +278,11 @@ public final class NodeAccess<S, M> implements Sender<M> {
   }
 
   private Sender<M> sender() {
-    return components.get().invoker;
+    return components.get().invoker();
   }
 
   Peer peer(String name) {
-    return components.get().peers.get(name);
+    return components.get().peers().get(name);
   }
 
   @Override
