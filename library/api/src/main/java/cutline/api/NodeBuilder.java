@@ -155,7 +155,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * <p>A process with the wrong schema would find an empty store and no owner. So until the store
    * has been connected to every peer once, calls are refused with {@link
    * RefusedException.Reason#PEER_OFFLINE}. And if another process is running at one of this node's
-   * addresses when a new store starts, this one dials no peer.
+   * addresses when a new store starts, this one connects to no peer until you start it again.
    */
   public NodeBuilder<S, M, A> standby() {
     isStandby = true;
@@ -264,23 +264,12 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       if (credentials == null) {
         network.requireSameUser(UserKey.ofThisUser());
       }
-      if (isStandby) {
-        Node.LOG.log(Level.INFO, "{0} starts as soon as no other process owns it", name);
-      }
       // Lock, listen, load, and claim last, so that a start that fails deposes nobody.
       Store store = opener.open(line -> Node.LOG.log(Level.WARNING, line), network);
       try {
         Set<String> known = StoredProcess.knownPeers(store);
-        Transport transport = transport(network, known.isEmpty());
         Endpoint endpoint = Endpoint.forPeers();
-        network.listen(
-            address,
-            connection -> {
-              if (Node.waitsForDatabase(store)) {
-                connection.close(); // Otherwise, the peer would wait for a hello.
-              }
-              return endpoint.accepted(connection);
-            });
+        Transport transport = join(network, address, endpoint, store, known.isEmpty());
         if (snapshot != null) {
           StoredProcess.reserve(store); // Reading the file may fail, or be interrupted.
         }
@@ -318,19 +307,36 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   /**
-   * If a whole machine has the wrong schema, its nodes would meet each other, and then confirm
-   * calls. So a new store dials nobody if another process is listening at one of its own addresses.
+   * Listens for peers, and returns the way to dial them. A new store does neither if another
+   * process is listening at one of its own addresses. Otherwise, it could meet a peer that can't
+   * tell it from the owner's store: one that has exchanged nothing with the owner, or has the same
+   * wrong schema.
    */
-  private Transport transport(NettyNetwork network, boolean isStoreNew) {
+  private Transport join(
+      NettyNetwork network,
+      InetSocketAddress address,
+      Endpoint endpoint,
+      Store store,
+      boolean isStoreNew)
+      throws IOException {
     PeerAddresses addresses = new PeerAddresses(network, peers);
     Optional<String> owner = isStandby && isStoreNew ? addresses.find(name) : Optional.empty();
-    if (owner.isEmpty()) {
-      return addresses;
+    if (owner.isPresent()) {
+      String reason =
+          "this process has a new store, but %s is already running at %s: check the database and the schema, and start again"
+              .formatted(name, owner.get());
+      Node.LOG.log(Level.WARNING, reason);
+      return (peer, dialer) -> dialer.failed(DialFailure.of(reason));
     }
-    String reason =
-        "this process has a new store, but %s is already running at %s: check the database and the schema, and start again"
-            .formatted(name, owner.get());
-    return (peer, dialer) -> dialer.failed(DialFailure.of(reason));
+    network.listen(
+        address,
+        connection -> {
+          if (Node.waitsForDatabase(store)) {
+            connection.close(); // Otherwise, the peer would wait for a hello.
+          }
+          return endpoint.accepted(connection);
+        });
+    return addresses;
   }
 
   private NettyNetwork network() throws IOException {

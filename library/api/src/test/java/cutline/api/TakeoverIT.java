@@ -102,19 +102,26 @@ class TakeoverIT {
   }
 
   private Node<Integer, Integer, Wallet> start(String name, int port) throws IOException {
+    return start(builder(name, port));
+  }
+
+  private Node<Integer, Integer, Wallet> start(NodeBuilder<Integer, Integer, Wallet> builder)
+      throws IOException {
+    var node = builder.start();
+    running.push(node);
+    return node;
+  }
+
+  private NodeBuilder<Integer, Integer, Wallet> builder(String name, int port) {
     PGSimpleDataSource source = new PGSimpleDataSource();
     source.setUrl(primary.jdbcUrl(database, PostgresCluster.OWNER) + "&hostRecheckSeconds=0");
     source.setServerNames(Stream.of(servers).map(_ -> "127.0.0.1").toArray(String[]::new));
     source.setPortNumbers(Stream.of(servers).mapToInt(PostgresCluster::port).toArray());
-    var node =
-        Cutline.node(name, new Wallet())
-            .peers(Map.of("A", "localhost:" + ports.get("A"), "B", "localhost:" + ports.get("B")))
-            .listen(port)
-            .codec(Codec.json(Integer.class, Integer.class))
-            .store(source)
-            .start();
-    running.push(node);
-    return node;
+    return Cutline.node(name, new Wallet())
+        .peers(Map.of("A", "localhost:" + ports.get("A"), "B", "localhost:" + ports.get("B")))
+        .listen(port)
+        .codec(Codec.json(Integer.class, Integer.class))
+        .store(source);
   }
 
   /** Returns the first value of a query that the superuser runs. */
@@ -176,6 +183,26 @@ class TakeoverIT {
         sql(primary, "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'").equals("1"));
     assertThatThrownBy(() -> start("A", Ports.free())).hasMessageContaining("already in use");
     first.run((wallet, _) -> wallet.dollars++).join();
+  }
+
+  /** A has exchanged nothing with B, so it can't tell B's store from a new one. */
+  @Test
+  void aPeerNeverConnectsToANewStoreThatHasStartedBesideTheOwner() throws Exception {
+    int other = Ports.free();
+    var addresses = Map.of("B", "localhost:%d,localhost:%d".formatted(ports.get("B"), other));
+    var a = start(builder("A", ports.get("A")).peers(addresses));
+    var owner = start("B");
+    a.awaitPeers(Nodes.TIMEOUT).join();
+    primary.create("wrong");
+    database = "wrong";
+    var stray = start(builder("B", other).peers(addresses).standby());
+
+    owner.close(); // A tries the other address next.
+    a.run((wallet, context) -> wallet.pay("B", 30, context)).join();
+    database = "bank";
+    var successor = start("B");
+    eventually(() -> stray.isUp() || successor.call((wallet, _) -> wallet.dollars).join() == 130);
+    assertThat(stray.isUp()).isFalse();
   }
 
   @Test

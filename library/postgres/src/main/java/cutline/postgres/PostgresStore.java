@@ -53,7 +53,8 @@ public final class PostgresStore implements Store {
    * Creates the tables if they are missing.
    *
    * @param standsBy whether to wait while another process has the lock; an interrupt ends the wait
-   * @param report is told when a wait for the server starts and ends
+   * @param report is told when a wait for the lock starts, and when one for the server starts and
+   *     ends
    * @param onWait runs after each failure during such a wait, once {@link #waitReason} is set
    * @throws StoreException if the server can't be used now, or another process runs this member
    */
@@ -67,7 +68,7 @@ public final class PostgresStore implements Store {
       Session first = database.connect();
       prepare(first);
       if (standsBy) {
-        awaitLock();
+        awaitLock(report);
       } else {
         lockOrFail(first);
       }
@@ -100,12 +101,19 @@ public final class PostgresStore implements Store {
     first.execute(statements.checkPrivileges(), ANSWER_TIMEOUT);
   }
 
-  /** After an outage, the owner has lost its lock, too, and must be able to take it back. */
-  private void awaitLock() throws StoreException {
-    Database.Recovery giveHeadStart = session -> database.pause(HEAD_START);
-    while (!(Boolean) database.execute(statements.tryLock(), giveHeadStart).getFirst()[0]) {
-      database.pause(POLL_INTERVAL);
+  private void awaitLock(Consumer<String> report) throws StoreException {
+    if (!tryLock()) {
+      report.accept(member + " is owned by another process, so this one stands by");
+      do {
+        database.pause(POLL_INTERVAL);
+      } while (!tryLock());
     }
+  }
+
+  /** After an outage, the owner has lost its lock, too, and must be able to take it back. */
+  private boolean tryLock() throws StoreException {
+    Database.Recovery giveHeadStart = session -> database.pause(HEAD_START);
+    return (Boolean) database.execute(statements.tryLock(), giveHeadStart).getFirst()[0];
   }
 
   private void lock(Session session) throws SQLException {

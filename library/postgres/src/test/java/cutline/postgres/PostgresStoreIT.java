@@ -232,13 +232,13 @@ class PostgresStoreIT extends StoreContract {
   }
 
   private void awaitStandby() {
-    await()
-        .atMost(TIMEOUT)
-        .until(() ->
-            !sql(
-                    server,
-                    "SELECT pid FROM pg_stat_activity WHERE usename = 'app' AND query ~ 'pg_try_'")
-                .isEmpty());
+    await().atMost(TIMEOUT).until(() -> String.join("\n", reports).contains("stands by"));
+  }
+
+  @Test
+  void aStandbyThatFindsNoOwnerDoesNotReportThatItStandsBy() throws Exception {
+    new PostgresStore(source, "B", true, reports::add, () -> {}).close();
+    assertThat(reports).isEmpty();
   }
 
   @Test
@@ -267,7 +267,7 @@ class PostgresStoreIT extends StoreContract {
               return source.getConnection();
             });
     FutureTask<Store> standby =
-        new FutureTask<>(() -> new PostgresStore(timed, "A", true, _ -> {}, () -> {}));
+        new FutureTask<>(() -> new PostgresStore(timed, "A", true, reports::add, () -> {}));
     Thread.ofPlatform().start(standby);
     awaitStandby();
     server.kill();
