@@ -33,33 +33,38 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p><b>Invariant:</b> entries flow only on a connection whose hellos both passed {@link
- * HelloVerdict}: the two processes were in the same epoch, neither had forgotten an entry that the
- * other knew of, and neither had been superseded by an incarnation that the other knew of.
+ * HelloVerdict}. So each process was the peer that the other expected, in the same system and
+ * epoch. Neither had forgotten an entry that the other knew it to have sent or received. And
+ * neither knew of a later incarnation of the other: a process that is refused for that reason
+ * halts.
  *
  * <p><b>An old copy</b> looks fine from the inside, but a peer can be a witness. Nothing leaves a
  * process before its commit, so it can't forget an entry that it has sent or acknowledged, unless
- * its store is old. If the hellos show such a gap, the process stores that as the witness's
- * objection. It is then <i>outdated</i>: it still compares hellos, but completes no handshake. The
- * objection stands until a hello from that witness passes the check, or the process is restored.
+ * its store is old. If the hellos show such a gap, the old copy stores the witness's name and
+ * reason, as an <i>objection</i>. It is then <i>outdated</i>: it still compares hellos, but
+ * completes no handshake. The objection stands until a hello from that witness passes the check, or
+ * the process is restored.
  *
  * <p>Not every peer is a witness. So a starting process completes no handshake until it has tried
  * all peers that it dials, and has waited briefly for those that dial it. An old copy can still pay
- * twice if no witness is among them. It also can if it was copied during a restore, because it then
- * enters the new epoch, which doesn't wait.
+ * twice if no witness answers in that time. So can one that was copied during a restore, because a
+ * process that enters a new epoch no longer waits for witnesses.
  *
  * <p><b>A second copy</b> is refused by each peer that it dials and that is connected to the first.
- * Meanwhile, it completes no new handshake with any other peer either. A peer that has dialed the
- * first doesn't dial again while that connection lasts, so it doesn't meet the copy.
+ * While it is refused, it completes no new handshake with any other peer either. A peer that has
+ * dialed the first doesn't dial again while that connection lasts, so it doesn't meet the copy.
  *
  * <p>A crash leaves this behind:
  *
  * <ul>
  *   <li><b>Either side, before commit 1:</b> no record of the other's new incarnation. The
  *       handshake ends with its connection, and the dialer tries again.
- *   <li><b>Either side, after commit 1:</b> a record at the dialer, and after commit 2 at both. No
- *       record keeps the restarted process out, because its new number is higher than any that it
- *       has announced. But its peer may not have noticed the crash, and then takes it for a second
- *       copy. That lasts until shortly after the transport has reported the old connection's end.
+ *   <li><b>Either side, between commits 1 and 2:</b> a record at the dialer only. The next
+ *       handshake gives the listener its record.
+ *   <li><b>Either side, after commit 2:</b> both records. They don't keep the restarted process
+ *       out, because its new number is higher than any that it has announced. But its peer may not
+ *       have noticed the crash, and then takes it for a second copy. That lasts until shortly after
+ *       the transport has reported the old connection's end.
  *   <li><b>An outdated process:</b> the objection, once it is committed. So a restart on the same
  *       store doesn't help, even if the witness is offline.
  * </ul>
