@@ -270,7 +270,7 @@ function frame(now) {
     fetchedAt = Infinity;
     app.refreshSnapshots().then((done) => {
       fetched ||= done;
-      fetchedAt = performance.now();
+      fetchedAt = before;
     });
   }
   if (app.player.state) {

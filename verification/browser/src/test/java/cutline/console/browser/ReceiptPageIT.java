@@ -55,8 +55,12 @@ class ReceiptPageIT {
     page.waitForCondition(() -> page.locator(".mark").allTextContents().equals(List.of(texts)));
   }
 
-  private void seek(long seq) {
+  private void awaitAllEvents() {
     await("timeline-bar .place", ".* of " + console.log().last());
+  }
+
+  private void seek(long seq) {
+    awaitAllEvents();
     page.getByLabel("Position in the log").fill(String.valueOf(seq));
     await("timeline-bar .place", "event %d of .*".formatted(seq));
   }
@@ -71,6 +75,7 @@ class ReceiptPageIT {
   }
 
   private void pause() {
+    awaitAllEvents();
     page.keyboard().press(" ");
     await(".mode", "PAST");
   }
@@ -149,7 +154,7 @@ class ReceiptPageIT {
     reloadMuchLater("BA");
     await(".sum", ".* so far");
     bank.deliver("AB");
-    await("timeline-bar .place", ".* of " + console.log().last());
+    awaitAllEvents();
     assertThat(page.locator(".last h2").textContent()).isEqualTo("Snapshot A.1.2");
   }
 
