@@ -269,7 +269,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       try {
         Set<String> known = StoredProcess.knownPeers(store);
         Endpoint endpoint = Endpoint.forPeers();
-        Transport transport = join(network, address, endpoint, store, known.isEmpty());
+        boolean isStoreNew = known.isEmpty() && names.size() > 1; // A lone node never knows a peer.
+        Transport transport = join(network, address, endpoint, store, isStoreNew);
         if (snapshot != null) {
           StoredProcess.reserve(store); // Reading the file may fail, or be interrupted.
         }
@@ -307,10 +308,9 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   /**
-   * Listens for peers, and returns the way to dial them. A new store does neither if another
-   * process is listening at one of its own addresses. Otherwise, it could meet a peer that can't
-   * tell it from the owner's store: one that has exchanged nothing with the owner, or has the same
-   * wrong schema.
+   * Listens for peers, and returns the way to dial them. A new store meets no peer if another
+   * process is listening at one of its own addresses, because not every peer can tell it from the
+   * owner's store. A peer may have exchanged nothing with the owner, or have the same wrong schema.
    */
   private Transport join(
       NettyNetwork network,
@@ -321,22 +321,22 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       throws IOException {
     PeerAddresses addresses = new PeerAddresses(network, peers);
     Optional<String> owner = isStandby && isStoreNew ? addresses.find(name) : Optional.empty();
-    if (owner.isPresent()) {
-      String reason =
-          "this process has a new store, but %s is already running at %s: check the database and the schema, and start again"
-              .formatted(name, owner.get());
-      Node.LOG.log(Level.WARNING, reason);
-      return (peer, dialer) -> dialer.failed(DialFailure.of(reason));
-    }
     network.listen(
         address,
         connection -> {
-          if (Node.waitsForDatabase(store)) {
+          if (owner.isPresent() || Node.waitsForDatabase(store)) {
             connection.close(); // Otherwise, the peer would wait for a hello.
           }
           return endpoint.accepted(connection);
         });
-    return addresses;
+    if (owner.isEmpty()) {
+      return addresses;
+    }
+    String reason =
+        "this process has a new store, but %s is already running at %s: check the database and the schema, and start again"
+            .formatted(name, owner.get());
+    Node.LOG.log(Level.WARNING, reason);
+    return (peer, dialer) -> dialer.failed(DialFailure.of(reason));
   }
 
   private NettyNetwork network() throws IOException {
