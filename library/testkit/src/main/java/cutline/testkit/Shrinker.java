@@ -92,8 +92,9 @@ final class Shrinker<S, M> {
   /** If the story stays long, another seed may tell a shorter one with as few requests. */
   private World<S, M> search() {
     long seed = original.choices.seed;
-    // If the run fails without any request, its rule counts on them.
-    keepsRequests = attempt(seed, choice -> false, original) != null;
+    // If the same rule is broken without any request, in whatever way, it counts on them.
+    Failure empty = repeat(new Choices(seed, choice -> false)).failure;
+    keepsRequests = empty != null && empty.kind().equals(failure.kind());
     World<S, M> best = shrink(original);
     while (!keepsRequests && best.length() > SHORT_ENOUGH && events < MAX_EVENTS) {
       int requests = made(best, Kind.REQUEST).size();

@@ -49,15 +49,16 @@ final class Steps {
   }
 
   /**
-   * Returns the last steps whose numbers are below {@code end}, and a line for each gap. Kinds that
-   * could fill the list by themselves get only a few lines.
+   * Returns the last steps whose numbers are below {@code end}, and a line for each gap. If they
+   * don't all fit, the frequent kinds share a few lines, because together they could fill the list.
    */
   List<String> last(int limit, long end) {
     List<Step> frequent = new ArrayList<>();
     List<Step> shown = new ArrayList<>();
+    boolean allFit = Math.min(Math.min(count, end), MAX_KEPT) <= limit;
     for (Deque<Step> all : byKind.values()) {
       List<Step> steps = all.stream().filter(step -> step.number() < end).toList();
-      (steps.size() > limit ? frequent : shown).addAll(steps);
+      (allFit || steps.size() <= limit / 10 ? shown : frequent).addAll(steps);
     }
     shown.addAll(last(frequent, MAX_FREQUENT_SHOWN));
     List<String> lines = new ArrayList<>();

@@ -60,21 +60,54 @@ class ShrinkerTest {
     assertThat(Stories.steps(text)).filteredOn(step -> step.startsWith("A is called")).hasSize(5);
   }
 
-  private static Failure thrownAt(String... classes) {
+  @Test
+  void allRequestsStayIfTheirRuleFailsInAnotherWayWithoutAny() {
+    String text =
+        story(scenario -> {
+          numbers(scenario, 5);
+          scenario.atEnd(
+              "all six",
+              snapshot -> {
+                var seen = snapshot.keyedState("A", "seen", Integer.class);
+                if (seen.isEmpty()) {
+                  throw thrownAt("shop.Rules");
+                }
+                return seen.size() == 6;
+              });
+        });
+    assertThat(Stories.steps(text)).filteredOn(step -> step.startsWith("A is called")).hasSize(5);
+  }
+
+  @Test
+  void severalKindsOfHeartbeatsDoNotPushOutARareStep() {
+    Steps steps = new Steps();
+    steps.add("crash", 0, "A crashes");
+    IntStream.range(0, 900).forEach(number -> steps.add("beat " + number % 9, 0, "a heartbeat"));
+    assertThat(steps.last(200, Long.MAX_VALUE))
+        .startsWith("0:00:00.000  A crashes")
+        .hasSizeLessThan(10);
+    assertThat(steps.last(200, 200)).as("steps that fit").hasSizeGreaterThanOrEqualTo(200);
+  }
+
+  private static RuntimeException thrownAt(String... classes) {
     RuntimeException thrown = new RuntimeException(String.join(" ", classes));
     thrown.setStackTrace(
         Stream.of(classes)
             .map(each -> new StackTraceElement(each, "", "", 1))
             .toArray(StackTraceElement[]::new));
-    return Failure.of("", new AssertionError("", thrown));
+    return thrown;
+  }
+
+  private static Failure failureAt(String... classes) {
+    return Failure.of("", new AssertionError("", thrownAt(classes)));
   }
 
   @Test
   void exceptionsAreComparedByTheirPlaceInTheProgram() {
-    Failure first = thrownAt("cutline.api.Context", "shop.Orders", "cutline.testkit.Tracer");
-    assertThat(first.isLike(thrownAt("shop.Orders", "cutline.testkit.Tracer", "shop.Workload")))
+    Failure first = failureAt("cutline.api.Context", "shop.Orders", "cutline.testkit.Tracer");
+    assertThat(first.isLike(failureAt("shop.Orders", "cutline.testkit.Tracer", "shop.Workload")))
         .isTrue();
-    assertThat(first.isLike(thrownAt("cutline.api.Context", "shop.Stock"))).isFalse();
+    assertThat(first.isLike(failureAt("cutline.api.Context", "shop.Stock"))).isFalse();
   }
 
   @Test
