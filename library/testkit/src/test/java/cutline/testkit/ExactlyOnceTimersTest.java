@@ -117,6 +117,7 @@ public class ExactlyOnceTimersTest {
 
   /** The bugs: a restart forgets timers; a fired timer stays on disk; a restore skips timers. */
   @ParameterizedTest
+  @Tag("long")
   @CsvSource(
       delimiter = '|',
       textBlock =

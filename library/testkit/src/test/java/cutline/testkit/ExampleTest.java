@@ -191,6 +191,7 @@ class ExampleTest {
   }
 
   @Test
+  @Tag("long")
   void aSeedAndAShortenedRunGiveTheSameStepsInAnotherJvm() throws Exception {
     Example example = example();
     String steps = example.steps();
