@@ -190,7 +190,7 @@ class TakeoverIT {
   void aPeerNeverConnectsToANewStoreThatHasStartedBesideTheOwner() throws Exception {
     int other = Ports.free();
     var addresses = Map.of("B", "localhost:%d,localhost:%d".formatted(ports.get("B"), other));
-    var a = start(builder("A", ports.get("A")).peers(addresses));
+    var a = start(builder("A", ports.getOrDefault("A", 0)).peers(addresses));
     var owner = start("B");
     a.awaitPeers(Nodes.TIMEOUT).join();
     primary.create("wrong");
