@@ -276,7 +276,7 @@ class GateTest {
     List<Socket> silent = new ArrayList<>();
     Duration forever = Duration.ofMinutes(10);
     WatchedLog log = TestLogs.live("A");
-    try (TestConsole crowded = new TestConsole(log, new AccessKeys(), 0, forever)) {
+    try (TestConsole crowded = new TestConsole(log, new AccessKeys(), forever)) {
       for (int i = 0; i < ConsoleServer.MAX_CONNECTIONS + 10; i++) {
         silent.add(new Socket(InetAddress.getLoopbackAddress(), crowded.web.port()));
       }

@@ -30,7 +30,7 @@ class StreamsTest {
   private final WatchedLog log = TestLogs.live("A", "B");
   private final Collector collector = TestLogs.into(log);
   private final AccessKeys keys = new AccessKeys();
-  private TestConsole console = new TestConsole(log, keys, 0);
+  private TestConsole console = new TestConsole(log, keys);
   private int sent;
 
   StreamsTest() {
@@ -167,11 +167,9 @@ class StreamsTest {
     try (Listening stream = listen("after=0")) {
       id = stream.next().id();
     }
-    int port = console.web.port();
     String key = console.key;
     console.close();
-    console = new TestConsole(log, keys, port);
-    assertThat(console.web.port()).isEqualTo(port);
+    console = new TestConsole(log, keys);
     console.key = key;
     try (Listening stream = listen("after=0", "Last-Event-ID", id)) {
       ServerEvent resync = stream.next();

@@ -30,26 +30,26 @@ final class TestConsole implements AutoCloseable {
   String key = "";
 
   TestConsole(WatchedLog log) {
-    this(log, new AccessKeys(), 0);
+    this(log, new AccessKeys());
   }
 
-  TestConsole(WatchedLog log, AccessKeys keys, int port) {
-    this(log, keys, port, Duration.ofSeconds(2));
+  TestConsole(WatchedLog log, AccessKeys keys) {
+    this(log, keys, Duration.ofSeconds(2));
   }
 
-  TestConsole(WatchedLog log, AccessKeys keys, int port, Duration idle) {
+  TestConsole(WatchedLog log, AccessKeys keys, Duration idle) {
     this.keys = keys;
     try {
       web =
           new ConsoleServer(
-              InetAddress.getLoopbackAddress(), port, "127.0.0.1", keys, log, null, idle);
+              InetAddress.getLoopbackAddress(), 0, "127.0.0.1", keys, log, null, idle);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   static TestConsole launched(WatchedLog log) {
-    TestConsole console = new TestConsole(log, new AccessKeys(), 0, ConsoleServer.IDLE_TIMEOUT);
+    TestConsole console = new TestConsole(log, new AccessKeys(), ConsoleServer.IDLE_TIMEOUT);
     console.open(console.launchLink());
     return console;
   }
