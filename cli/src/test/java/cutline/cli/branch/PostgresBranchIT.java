@@ -1,10 +1,12 @@
 package cutline.cli.branch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import cutline.cli.command.ExitCode;
 import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.Program;
+import cutline.cli.testing.SocketBank;
 import cutline.servers.PostgresCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,8 +46,9 @@ class PostgresBranchIT {
               .contains("drop their tables")
               .doesNotContain("rm -r");
 
+          long earlierOutages = outages(a);
           server.kill();
-          a.awaitErr("A is waiting for its database: .*");
+          await().atMost(SocketBank.TIMEOUT).until(() -> outages(a) > earlierOutages);
           assertThat(a.signal("INT").exitCode()).isEqualTo(ExitCode.INTERRUPTED);
           assertThat(a.err()).as("no uncommitted balance").contains("A stopped");
         }
@@ -83,6 +86,10 @@ class PostgresBranchIT {
         "--max-amount=5",
         "--delay=100ms",
         "--timeout=3m");
+  }
+
+  private static long outages(Program branch) throws IOException {
+    return branch.err().stream().filter(line -> line.contains("waiting for its database")).count();
   }
 
   private static void assertExact(CommandResult controller) {
