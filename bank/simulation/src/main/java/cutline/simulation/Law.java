@@ -22,6 +22,8 @@ public enum Law {
   CHANNEL_COMPLETE,
   /** A process makes a change durable before sending anything that depends on the change. */
   DURABLE_BEFORE_SENT,
+  /** A process confirms nothing on a store that lacks a start which a peer remembers. */
+  STORE_CURRENT,
   /** Processes restore only complete snapshots for which a restore was requested. */
   RESTORE_EXACT,
   /** A complete snapshot can be restored until 16 later or concurrent snapshots are complete. */

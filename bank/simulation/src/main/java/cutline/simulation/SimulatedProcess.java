@@ -5,6 +5,7 @@ import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.ChannelLimits;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.OpenSnapshot;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -82,6 +84,12 @@ final class SimulatedProcess implements BugInjector.Site {
   SimulatedProcess copy() {
     Oracle other = new Oracle(oracle, process);
     return new SimulatedProcess(world, process, other, store.copy(other), true);
+  }
+
+  /** Returns this process with a store that has never been used. */
+  SimulatedProcess withEmptyStore() {
+    Oracle other = new Oracle(oracle.topology, world.plan.openingBalances());
+    return new SimulatedProcess(world, process, other, new SimulatedStore(process, other), true);
   }
 
   @Override
@@ -325,6 +333,26 @@ final class SimulatedProcess implements BugInjector.Site {
     }
   }
 
+  /** Runs an action as a user's request. The result says whether the process has confirmed it. */
+  CompletableFuture<Boolean> request(Consumer<NodeAccess<TracedState, TracedTransfer>> action) {
+    CompletableFuture<Boolean> isConfirmed =
+        engine()
+            .request(own -> {
+              action.accept(own);
+              return true;
+            });
+    wake();
+    return isConfirmed.exceptionally(failure -> {
+      if (!(failure instanceof EngineRefusedException || failure instanceof TracedBranch.Thrown)) {
+        // The future would swallow an exception.
+        post(_ -> {
+          throw failure instanceof RuntimeException bug ? bug : new IllegalStateException(failure);
+        });
+      }
+      return false;
+    });
+  }
+
   void pay(Operation.Pay pay) {
     TracedBranch payer = branch;
     if (payer == null) {
@@ -335,7 +363,9 @@ final class SimulatedProcess implements BugInjector.Site {
         payer.payAtNextTick(pay);
         wake();
       }
-      default -> post(own -> payer.pay(pay, own));
+      default -> {
+        var _ = request(own -> payer.pay(pay, own));
+      }
     }
   }
 

@@ -34,6 +34,7 @@ final class SimulatedStore implements Store {
   private @Nullable Batch torn;
   private Operation.@Nullable CrashPoint trap;
   private int skip;
+  private boolean isInPlace;
 
   SimulatedStore(int process, Oracle oracle) {
     this.process = process;
@@ -46,6 +47,16 @@ final class SimulatedStore implements Store {
     disk.scan("", all::put);
     copy.disk.commit(all);
     return copy;
+  }
+
+  @Override
+  public boolean isInPlace() {
+    return isInPlace;
+  }
+
+  @Override
+  public void recordPlace() {
+    isInPlace = true;
   }
 
   /** Kills the process during a commit, after {@code skipped} more successful commits. */

@@ -59,6 +59,7 @@ public final class SimulatedWorld {
   boolean isCatchingUp;
 
   private @Nullable OldCopyFault copy;
+  private Operation.@Nullable WrongStore wrongStore;
 
   /**
    * Whether a process has been started from an old copy of its data. From then on, warnings are
@@ -169,6 +170,8 @@ public final class SimulatedWorld {
     if (copy != null) {
       isCopyStarted = true;
       copy.start(plan.end() + WATCH_TIME);
+    } else if (wrongStore != null) {
+      new WrongStoreFault(this, process(wrongStore.process()), wrongStore).run(plan.end() + WATCH_TIME);
     }
   }
 
@@ -215,6 +218,7 @@ public final class SimulatedWorld {
       }
       case Operation.Absence absence -> leave(absence, process);
       case Operation.Copy made -> copy = new OldCopyFault(this, process, made.keepsOriginal());
+      case Operation.WrongStore wrong -> wrongStore = wrong;
       case Operation.Window _, Operation.Heap _ -> {}
       case Operation.Join _ -> process.startUnlessUp();
     }

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -37,6 +38,9 @@ import picocli.CommandLine.TypeConversionException;
  */
 @Command
 final class ClientPrompt {
+
+  /** After a start, the other clients usually answer within this time, if they are running. */
+  private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
 
   private final Client client;
   private final Duration timeout;
@@ -174,18 +178,31 @@ final class ClientPrompt {
       @Parameters(index = "0", paramLabel = "ID") String to,
       @Parameters(index = "1", paramLabel = "AMOUNT") long amount) {
     DurationRange delay = status().traffic().delay();
-    client
-        .transfer(to, amount)
-        .join()
-        .ifPresentOrElse(
-            refusal -> io.log(text(refusal)),
-            () ->
-                io.result(
-                    "$%,d is in flight to Client %s%s"
-                        .formatted(
-                            amount,
-                            to,
-                            delay.isNone() ? "" : " and will arrive in " + text(delay))));
+    String arrival = delay.isNone() ? "" : " and will arrive in " + text(delay);
+    CompletableFuture<Void> ended =
+        client
+            .transfer(to, amount)
+            .thenAcceptAsync(outcome ->
+                outcome.ifPresentOrElse(
+                    refusal -> io.log(text(refusal)),
+                    () ->
+                        io.result(
+                            "$%,d is in flight to Client %s%s".formatted(amount, to, arrival))));
+    // The prompt must stay free for a snapshot while the transfer waits for other clients.
+    ended.copy().completeOnTimeout(null, PEER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).join();
+    if (!ended.isDone()) {
+      sayWhoIsAwaited("The transfer is waiting for ", Duration.ZERO);
+    }
+    if (!io.isInteractive()) {
+      ended.join();
+    }
+  }
+
+  private void sayWhoIsAwaited(String start, Duration timeout) {
+    List<String> awaited = client.awaitedPeers(timeout).join();
+    if (!awaited.isEmpty()) {
+      io.log(start + "Client " + String.join(", Client ", awaited));
+    }
   }
 
   private String text(TransferRefusal refusal) {
@@ -214,6 +231,7 @@ final class ClientPrompt {
 
   @Command(description = "show this client's balance")
   void balance() {
+    sayWhoIsAwaited("This balance is unconfirmed, and is waiting for ", PEER_TIMEOUT);
     io.result("Client %s: $%,d".formatted(client.id(), status().balance()));
   }
 

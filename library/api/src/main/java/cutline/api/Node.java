@@ -5,7 +5,6 @@ import cutline.api.internal.Adapters;
 import cutline.api.internal.Snapshots;
 import cutline.core.SnapshotId;
 import cutline.runtime.DecidedSnapshot;
-import cutline.runtime.DialFailure;
 import cutline.runtime.HaltCause;
 import cutline.runtime.Network;
 import cutline.runtime.NodeConfig;
@@ -47,6 +46,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All methods are thread-safe, but the application itself must not call them.
  *
+ * <p>After a start, the node confirms nothing until its peers have vouched for its store; see {@link
+ * NodeBuilder#start}. A request waits up to 10 seconds for that, in addition to any timeout of its
+ * own, and is then refused with {@link Reason#PEER_OFFLINE}.
+ *
  * <p>If a future fails with an {@link OutcomeUnknownException}, the request may or may not have
  * taken effect. After any other failure, nothing has changed: either the node has thrown a {@link
  * RefusedException}, or your own code has thrown an exception.
@@ -61,9 +64,6 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   static final System.Logger LOG = System.getLogger("cutline.api");
 
   private static final InstantSource CLOCK = InstantSource.system();
-
-  /** How long a node with a new store waits for its peers to say that it had another one. */
-  private static final Duration OBJECTION_TIMEOUT = Duration.ofSeconds(2);
 
   final String name;
   private final A application;
@@ -80,11 +80,6 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   private final Set<CompletableFuture<@Nullable Void>> awaitingPeers =
       ConcurrentHashMap.newKeySet();
 
-  /** The peers that this node has ever been connected to, or has failed to reach. */
-  private final Set<String> asked = ConcurrentHashMap.newKeySet();
-
-  private final CompletableFuture<@Nullable Void> objectionsOver = new CompletableFuture<>();
-
   final Map<String, Long> backlogs = new ConcurrentHashMap<>();
   final Map<String, Boolean> blocked = new ConcurrentHashMap<>();
   private final Set<String> connected = ConcurrentHashMap.newKeySet();
@@ -92,12 +87,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /** The {@link System#nanoTime} of this node's last complete snapshot, or else of its start. */
   volatile long lastSnapshot = System.nanoTime();
 
-  private volatile boolean isUpToDate = true;
+  private volatile boolean isCurrent;
 
   /** When the earliest timer is due, in nanoseconds since 1970; {@code Long.MAX_VALUE} if none. */
   volatile long earliestTimer = Long.MAX_VALUE;
 
-  /** The node refuses calls until it has been connected to each of the {@code missingPeers}. */
+  /** See {@link Engine#awaitRival} for {@code hasRival}. */
   Node(
       NodeConfig config,
       A application,
@@ -106,7 +101,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
       Network network,
       Transport transport,
       Endpoint endpoint,
-      Set<String> missingPeers)
+      boolean hasRival)
       throws Store.StoreException {
     this.name = config.name();
     this.application = application;
@@ -124,29 +119,15 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
             transport,
             new Listener(),
             ticker.nanos());
+    if (hasRival) {
+      engine.awaitRival();
+    }
+    isCurrent = others.isEmpty() && !hasRival;
     store.checkOwner(); // Claims the state, now that it has been loaded.
-    actions = new NodeActions<>(engine, store, requests, missingPeers);
+    actions = new NodeActions<>(engine, store, requests);
     snapshots = new Snapshots<>(actions, codec, others, () -> UUID.randomUUID().toString());
     endpoint.attach(engine);
     driver = new NodeDriver(name, engine, ticker);
-  }
-
-  /**
-   * A node can't tell a new store from a lost one, but its peers can. This method waits for the
-   * peers that the node has never been connected to, so that they can object before it confirms
-   * anything.
-   */
-  void awaitObjections(Set<String> knownPeers) {
-    requests.whileOverdue(objectionsOver, OBJECTION_TIMEOUT, () -> objectionsOver.complete(null));
-    addAsked(knownPeers);
-    objectionsOver.join();
-  }
-
-  private void addAsked(Set<String> peers) {
-    asked.addAll(peers);
-    if (asked.containsAll(others)) {
-      objectionsOver.complete(null);
-    }
   }
 
   /**
@@ -175,8 +156,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   }
 
   /**
-   * Waits until this node is connected to all other nodes. You don't have to wait before you send
-   * messages, but snapshots and restores need all nodes.
+   * Waits until this node is connected to all other nodes. Snapshots and restores need all nodes,
+   * and so does the first call on a new store. Use this method if the nodes may start more than 10
+   * seconds apart.
    *
    * @return a future that fails with a {@link RefusedException} naming the missing nodes if the
    *     timeout expires
@@ -310,9 +292,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   /**
    * Returns whether this node can commit calls, without waiting. It can't once it has stopped,
-   * while it waits for its store, if its state is outdated, or until a {@linkplain
-   * NodeBuilder#standby standby's} new store has been connected to every peer. A restore doesn't
-   * count as down. If the database goes silent, the node notices within 13 seconds.
+   * while it waits for its store, if its state is outdated, or until its peers have {@linkplain
+   * NodeBuilder#start vouched} for its store. A restore doesn't count as down. If the database goes silent, the node notices within 13 seconds.
    *
    * <p>Use this as a readiness check, not for liveness: restarting the process doesn't end an
    * outage of its database.
@@ -321,8 +302,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     return !requests.hasEnded()
         && !engine.isHalted()
         && store.waitReason() == null
-        && isUpToDate
-        && actions.missingPeers.isEmpty();
+        && isCurrent;
   }
 
   /**
@@ -337,7 +317,6 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   private void end(String reason, boolean isFailure) {
     connected.clear();
     requests.end(reason, isFailure);
-    objectionsOver.complete(null);
   }
 
   /**
@@ -363,9 +342,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     }
 
     @Override
-    public void measuredSelf(long earliest, boolean isCurrent) {
+    public void measuredSelf(long earliest, boolean mayConfirm) {
       earliestTimer = earliest;
-      isUpToDate = isCurrent;
+      isCurrent = mayConfirm;
     }
 
     @Override
@@ -390,10 +369,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
     @Override
     public void connected(String peer) {
-      actions.missingPeers.remove(peer);
       connected.add(peer);
       peersChanged();
-      addAsked(Set.of(peer));
       LOG.log(Level.INFO, "{0} is connected to {1}", name, peer);
     }
 
@@ -405,12 +382,6 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
           "{0} has lost the connection to {1}; new messages wait until {1} is back",
           name,
           peer);
-    }
-
-    @Override
-    public void unreachable(String peer, DialFailure failure, String sentence) {
-      NodeListener.super.unreachable(peer, failure, sentence);
-      addAsked(Set.of(peer));
     }
 
     @Override

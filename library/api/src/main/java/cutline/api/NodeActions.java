@@ -7,9 +7,7 @@ import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,14 +19,10 @@ final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
   private final Store store;
   private final Requests requests;
 
-  /** The peers to which the store must have been connected once, before it confirms a call. */
-  final Set<String> missingPeers;
-
-  NodeActions(Engine<S, M> engine, Store store, Requests requests, Set<String> missingPeers) {
+  NodeActions(Engine<S, M> engine, Store store, Requests requests) {
     this.engine = engine;
     this.store = store;
     this.requests = requests;
-    this.missingPeers = new ConcurrentSkipListSet<>(missingPeers);
   }
 
   /**
@@ -39,10 +33,7 @@ final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
     if (full.isPresent()) {
       return CompletableFuture.failedFuture(full.get());
     }
-    return engine.call(access -> {
-      access.requireUpToDate();
-      return action.apply(access);
-    });
+    return engine.request(action);
   }
 
   @Override
@@ -61,12 +52,6 @@ final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
     return requests.change(() ->
         call(access -> {
           access.requireNoRestore();
-          if (!missingPeers.isEmpty()) {
-            throw new RefusedException(
-                Reason.PEER_OFFLINE,
-                "this node's store has never been connected to %s: start all nodes, or if they are running, check this process's database and schema"
-                    .formatted(String.join(", ", missingPeers)));
-          }
           return action.apply(access);
         }));
   }

@@ -1,21 +1,13 @@
 package cutline.api;
 
-import cutline.api.internal.Origin;
-import cutline.core.ChannelOrder;
-import cutline.core.Topology;
 import cutline.netty.ConnectionLimits;
 import cutline.netty.Credentials;
 import cutline.netty.NettyNetwork;
 import cutline.postgres.PostgresStore;
 import cutline.rocksdb.WaitingStore;
-import cutline.runtime.DialFailure;
-import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
-import cutline.runtime.Transport;
 import cutline.runtime.UserKey;
 import cutline.runtime.memory.MemoryStore;
-import cutline.runtime.node.Endpoint;
-import cutline.runtime.node.StoredProcess;
 import cutline.tcp.TcpNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,10 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -151,11 +140,6 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * the owner is closed, has stopped, or has lost its session with the {@linkplain
    * #store(DataSource) database}, which this setting requires. A waiting process neither listens
    * nor reads the state.
-   *
-   * <p>A process with the wrong schema would find an empty store and no owner. So until the store
-   * has been connected to every peer once, calls are refused with {@link
-   * RefusedException.Reason#PEER_OFFLINE}. And if another process is running at one of this node's
-   * addresses when a new store starts, this one connects to no peer until you start it again.
    */
   public NodeBuilder<S, M, A> standby() {
     isStandby = true;
@@ -215,10 +199,11 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   /**
    * Starts the node, or resumes it if it has run before.
    *
-   * <p>With a new store, this method waits up to two seconds for the peers. If one of them knows
-   * that this node had another store, the node refuses all requests with {@link
-   * RefusedException.Reason#OUTDATED_STATE}. A peer that is offline can object only later, and the
-   * changes that the node has confirmed until then never reach its peers.
+   * <p>This method doesn't wait for the peers, but the node confirms nothing until they have
+   * vouched for its store: no call, no read and no timer. A store that is still in its place skips
+   * the peers that it can't reach, and so does {@link #inMemory}. A new, copied, reloaded or
+   * promoted store must meet every peer once. If a peer knows that the store isn't the newest, all
+   * requests are refused with {@link RefusedException.Reason#OUTDATED_STATE}.
    *
    * <p>Without {@link #tls}, nodes on the same machine accept each other only if they run as the
    * same user. They prove it with the secret in {@code ~/.cutline/key}, which this method creates
@@ -255,49 +240,20 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
           name
               + " needs a place for its state: call store(directory), or inMemory() if it may be lost");
     }
-    TreeSet<String> names = new TreeSet<>(peers.keySet());
-    names.add(name);
-    Topology topology = Topology.complete(names, ChannelOrder.FIFO);
     InetSocketAddress address = address();
     NettyNetwork network = network();
     try {
       if (credentials == null) {
         network.requireSameUser(UserKey.ofThisUser());
       }
-      // Lock, listen, load, and claim last, so that a start that fails deposes nobody.
       Store store = opener.open(line -> Node.LOG.log(Level.WARNING, line), network);
-      try {
-        Set<String> known = StoredProcess.knownPeers(store);
-        Endpoint endpoint = Endpoint.forPeers();
-        boolean isStoreNew = known.isEmpty() && names.size() > 1; // A lone node never knows a peer.
-        Transport transport = join(network, address, endpoint, store, isStoreNew);
-        if (snapshot != null) {
-          StoredProcess.reserve(store); // Reading the file may fail, or be interrupted.
-        }
-        // No variable holds the snapshot, because the node needs that memory for its entries.
-        String fullName =
-            snapshot == null
-                ? Origin.resume(store, system)
-                : Origin.read(snapshot, chosen, system, name, names).applyOnce(store);
-        NodeConfig config = NodeConfig.of(fullName, name, topology);
-        Set<String> missing = new TreeSet<>(isStandby ? names : Set.of());
-        missing.removeIf(peer -> peer.equals(name) || known.contains(peer));
-        var node =
-            new Node<>(config, application, chosen, store, network, transport, endpoint, missing);
-        if (isStandby) {
-          Node.LOG.log(Level.INFO, "{0} is now owned by this process", name);
-        }
-        if (store.waitsForDisk()) {
-          node.awaitObjections(known);
-        }
-        return node;
-      } catch (Store.StoreException e) {
-        store.close();
-        throw new IOException("%s can't use %s: %s".formatted(name, storeName, e.getMessage()), e);
-      } catch (Throwable e) {
-        store.close();
-        throw e;
+      var node =
+          new NodeStart<>(system, name, application, chosen, peers, address, snapshot)
+              .run(network, store, storeName);
+      if (isStandby) {
+        Node.LOG.log(Level.INFO, "{0} is now owned by this process", name);
       }
+      return node;
     } catch (Store.StoreException e) {
       network.close();
       throw new IOException(e.getMessage(), e);
@@ -305,38 +261,6 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       network.close();
       throw e;
     }
-  }
-
-  /**
-   * Listens for peers, and returns the way to dial them. A new store meets no peer if another
-   * process is listening at one of its own addresses, because not every peer can tell it from the
-   * owner's store. A peer may have exchanged nothing with the owner, or have the same wrong schema.
-   */
-  private Transport join(
-      NettyNetwork network,
-      InetSocketAddress address,
-      Endpoint endpoint,
-      Store store,
-      boolean isStoreNew)
-      throws IOException {
-    PeerAddresses addresses = new PeerAddresses(network, peers);
-    Optional<String> owner = isStandby && isStoreNew ? addresses.find(name) : Optional.empty();
-    network.listen(
-        address,
-        connection -> {
-          if (owner.isPresent() || Node.waitsForDatabase(store)) {
-            connection.close(); // Otherwise, the peer would wait for a hello.
-          }
-          return endpoint.accepted(connection);
-        });
-    if (owner.isEmpty()) {
-      return addresses;
-    }
-    String reason =
-        "this process has a new store, but %s is already running at %s: check the database and the schema, and start again"
-            .formatted(name, owner.get());
-    Node.LOG.log(Level.WARNING, reason);
-    return (peer, dialer) -> dialer.failed(DialFailure.of(reason));
   }
 
   private NettyNetwork network() throws IOException {

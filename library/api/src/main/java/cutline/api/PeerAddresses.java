@@ -8,7 +8,6 @@ import cutline.runtime.node.Endpoint;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
@@ -18,8 +17,7 @@ import java.util.stream.Stream;
 /**
  * Dials peers that may run at any of several addresses.
  *
- * <p>A dial fails only once all addresses have failed, because the node then assumes that the peer
- * can't object to its state. The next dial starts after the address that was last reached, because
+ * <p>A dial fails only once all addresses have failed, because the node may then skip the peer. The next dial starts after the address that was last reached, because
  * a process that has been replaced may still accept connections.
  */
 final class PeerAddresses implements Transport {
@@ -52,24 +50,29 @@ final class PeerAddresses implements Transport {
     return InetSocketAddress.createUnresolved(parts.group(1), Integer.parseInt(parts.group(2)));
   }
 
-  /** Returns one of a node's addresses at which a process is listening, after trying them all. */
-  Optional<String> find(String node) {
-    CompletableFuture<Optional<String>> found = new CompletableFuture<>();
-    dial(
-        node,
+  /** Returns those of these addresses at which a process with this name is listening. */
+  static List<InetSocketAddress> listening(
+      Network network, String node, List<InetSocketAddress> addresses) {
+    return addresses.stream().filter(each -> isListening(network, node, each)).toList();
+  }
+
+  private static boolean isListening(Network network, String node, InetSocketAddress address) {
+    CompletableFuture<Boolean> found = new CompletableFuture<>();
+    Dialer dialer =
         new Dialer() {
           @Override
           public Receiver connected(Connection connection) {
-            found.complete(Optional.of(connection.remote()));
+            found.complete(true);
             connection.close();
             return Endpoint.forPeers().accepted(connection);
           }
 
           @Override
           public void failed(DialFailure failure) {
-            found.complete(Optional.empty());
+            found.complete(false);
           }
-        });
+        };
+    network.transport(Map.of(node, address)).dial(node, dialer);
     return found.join();
   }
 

@@ -20,8 +20,9 @@ public final class RefusedException extends RuntimeException {
     /** This node is waiting for its database, and continues by itself once that is back. */
     STORE_UNAVAILABLE,
     /**
-     * The request needs all nodes, but some aren't connected, or a {@linkplain NodeBuilder#standby
-     * standby's} new store hasn't met them all yet. See {@link Node#awaitPeers}.
+     * The request needs all nodes, but some aren't connected, or they haven't {@linkplain
+     * NodeBuilder#start vouched} for this node's store yet. The message names them. See {@link
+     * Node#awaitPeers}.
      */
     PEER_OFFLINE,
     /** Some nodes didn't deliver their part of a snapshot in time. */

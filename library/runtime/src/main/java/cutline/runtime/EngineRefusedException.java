@@ -12,6 +12,8 @@ public final class EngineRefusedException extends RuntimeException {
     BUSY,
     /** The receiver must acknowledge earlier messages first. */
     CHANNEL_FULL,
+    /** Some peers haven't vouched for this process's store. */
+    PEER_OFFLINE,
     /** Some processes didn't answer in time. */
     TIMED_OUT,
     /** The snapshot can't be restored, or the message isn't blocked. */

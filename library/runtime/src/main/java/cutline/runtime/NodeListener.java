@@ -53,9 +53,9 @@ public interface NodeListener<S, M> {
    *
    * @param earliestTimer when the earliest timer is or was due, on {@link
    *     EngineApplication#timerClock}; {@code Long.MAX_VALUE} if there is no timer
-   * @param isUpToDate false if a peer has shown that this process's state is outdated
+   * @param isCurrent false while this process is outdated, or is waiting for its peers
    */
-  default void measuredSelf(long earliestTimer, boolean isUpToDate) {}
+  default void measuredSelf(long earliestTimer, boolean isCurrent) {}
 
   /** Called when the handshake with a peer has succeeded. */
   default void connected(String peer) {}

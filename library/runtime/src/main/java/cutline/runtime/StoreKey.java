@@ -15,6 +15,8 @@ public enum StoreKey {
   PROCESS("process", OnRestore.REWRITE),
   /** The system's processes, and this process's channels. */
   TOPOLOGY("topology", OnRestore.KEEP),
+  /** The incarnation of this process that each peer has last met. */
+  STARTS("starts", OnRestore.KEEP),
   /** Marks a new store that is still being filled from a saved snapshot. */
   UNFINISHED("unfinished", OnRestore.KEEP),
   /** How many events have been reported. The numbering continues after a restore. */

@@ -18,8 +18,8 @@ public record Warning(Kind kind, String sentence, @Nullable SnapshotId snapshot)
     UNREACHABLE,
     /** One end of a connection belongs to another system, or isn't the expected process. */
     WRONG_IDENTITY,
-    /** A second copy of a peer has tried to connect, or a peer has lost its state. */
-    DUPLICATE_PROCESS,
+    /** This process has confirmed nothing for a while, because it is waiting for its peers. */
+    WAITING,
     /** A connection or a request was refused for any other reason. */
     REFUSED,
     /** This process was started from an old copy of its state. */

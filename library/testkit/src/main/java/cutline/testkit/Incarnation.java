@@ -87,6 +87,7 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     } catch (Store.StoreException e) {
       throw world.fail("%s can't start: %s".formatted(name, e.getMessage()), e);
     }
+    engine.assumeVouchedFor(); // Otherwise, a restart would have to deliver messages.
     snapshots =
         new Snapshots<>(
             this::start, world.codec, new TreeSet<>(owner.others()), () -> "" + ids.nextLong());

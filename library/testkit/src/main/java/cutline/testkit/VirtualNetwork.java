@@ -16,7 +16,7 @@ final class VirtualNetwork {
 
   private final World<?, ?> world;
   private final MemoryNetwork network = new MemoryNetwork(this::carry);
-  private final Map<List<String>, Runnable> waitingDials = new LinkedHashMap<>();
+  private final Map<List<String>, List<Runnable>> waitingDials = new LinkedHashMap<>();
 
   /** For each stalled route, the arrivals that it holds up. */
   private final Map<List<String>, List<Runnable>> stalled = new HashMap<>();
@@ -38,7 +38,7 @@ final class VirtualNetwork {
       if (dialed.add(to) || isOpen(from, to)) {
         attempt.run();
       } else {
-        waitingDials.put(List.of(from, to), attempt);
+        waitingDials.computeIfAbsent(List.of(from, to), route -> new ArrayList<>()).add(attempt);
       }
     };
   }
@@ -46,7 +46,7 @@ final class VirtualNetwork {
   void resumeDialing() {
     for (List<String> route : List.copyOf(waitingDials.keySet())) {
       if (isOpen(route.getFirst(), route.getLast())) {
-        Objects.requireNonNull(waitingDials.remove(route)).run();
+        Objects.requireNonNull(waitingDials.remove(route)).forEach(Runnable::run);
       }
     }
   }

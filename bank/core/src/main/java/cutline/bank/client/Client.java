@@ -16,13 +16,17 @@ import cutline.bank.member.Permissions;
 import cutline.bank.member.RequestHandler;
 import cutline.core.Initiation;
 import cutline.core.SnapshotStatus;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
 import cutline.runtime.node.Endpoint;
+import cutline.runtime.node.NodeAccess;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -92,9 +96,32 @@ public final class Client implements AutoCloseable {
     return endpoint;
   }
 
-  /** C2: sends {@code amount} dollars to another client. The result is empty, or says why not. */
+  /**
+   * C2: sends {@code amount} dollars to another client. The result is empty, or says why not. The
+   * transfer waits up to 10 seconds for the {@link #awaitedPeers}.
+   */
   public CompletableFuture<Optional<TransferRefusal>> transfer(String to, long amount) {
-    return node.call(access -> node.application().transfer(to, amount, access));
+    Optional<TransferRefusal> mistake = node.application().mistake(to, amount);
+    if (mistake.isPresent()) {
+      return CompletableFuture.completedFuture(mistake);
+    }
+    return node.request(access -> node.application().transfer(to, amount, access))
+        .exceptionallyCompose(failure ->
+            failure instanceof EngineRefusedException refused
+                ? CompletableFuture.completedFuture(
+                    Optional.of(new TransferRefusal.NotNow(refused.sentence())))
+                : CompletableFuture.failedFuture(failure));
+  }
+
+  /**
+   * Returns the clients that must still vouch for this one's store. Waits up to {@code timeout}
+   * for them, because after a start, they usually answer within moments.
+   */
+  public CompletableFuture<List<String>> awaitedPeers(Duration timeout) {
+    return node.request(_ -> true)
+        .exceptionally(_ -> false)
+        .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
+        .thenCompose(_ -> node.call(NodeAccess::awaitedPeers));
   }
 
   /** Changes the settings, such as the delay. Money that is in flight keeps its delay. */

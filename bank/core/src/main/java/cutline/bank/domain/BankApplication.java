@@ -149,7 +149,7 @@ public final class BankApplication implements EngineApplication<BranchState, Tra
    * @return empty if the money is in flight; otherwise, why nothing was sent
    */
   public Optional<TransferRefusal> transfer(String to, long amount, Sender<Transfer> sender) {
-    return refusal(to, amount, sender).or(() -> send(to, amount, sender));
+    return mistake(to, amount).or(() -> refusal(to, amount, sender)).or(() -> send(to, amount, sender));
   }
 
   /**
@@ -174,16 +174,20 @@ public final class BankApplication implements EngineApplication<BranchState, Tra
     return Optional.empty();
   }
 
-  private Optional<TransferRefusal> refusal(String to, long amount, Sender<Transfer> sender) {
+  /** Returns why this transfer could never be made. Any thread may call this. */
+  public Optional<TransferRefusal> mistake(String to, long amount) {
     if (amount < 1) {
       return Optional.of(new TransferRefusal.InvalidAmount(amount));
     }
     if (to.equals(name)) {
       return Optional.of(new TransferRefusal.ToItself(to));
     }
-    if (!others.contains(to)) {
-      return Optional.of(new TransferRefusal.UnknownBranch(to));
-    }
+    return others.contains(to)
+        ? Optional.empty()
+        : Optional.of(new TransferRefusal.UnknownBranch(to));
+  }
+
+  private Optional<TransferRefusal> refusal(String to, long amount, Sender<Transfer> sender) {
     if (onlyToConnected && !sender.isConnected(to)) {
       return Optional.of(new TransferRefusal.NotConnected(to));
     }

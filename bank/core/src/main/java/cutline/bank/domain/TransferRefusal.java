@@ -15,8 +15,8 @@ public sealed interface TransferRefusal {
   record InsufficientFunds(long balance, long amount) implements TransferRefusal {}
 
   /**
-   * The channel is full, a restore is in progress, or this process was started from an old copy of
-   * its state.
+   * The channel is full, a restore is in progress, or the peers haven't vouched for this process's
+   * store.
    */
   record NotNow(String reason) implements TransferRefusal {}
 }

@@ -151,6 +151,11 @@ public final class MemberNode implements AutoCloseable {
     return engine.call(question);
   }
 
+  /** See {@link Engine#request}. */
+  public <T> CompletableFuture<T> request(Function<NodeAccess<BranchState, Transfer>, T> action) {
+    return engine.request(action);
+  }
+
   private Duration largestDelay() {
     Duration delay = application.traffic().delay().max();
     boolean isEarlierOver = environment.ticker().nanos() >= earlierDelayEnds;

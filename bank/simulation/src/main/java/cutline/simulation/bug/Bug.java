@@ -48,7 +48,11 @@ public enum Bug {
   /** A process keeps only its last 16 cuts of keyed state, even if their snapshots have failed. */
   FAILURES_PUSH_OUT_CUTS,
   /** A restore erases a finished part whose decision hasn't arrived yet. */
-  RESTORE_ERASES_UNDECIDED;
+  RESTORE_ERASES_UNDECIDED,
+  /** A new or copied store skips the peers that it can't reach, as if it were in its place. */
+  MOVED_STORE_SKIPS_PEERS,
+  /** Nobody checks which start a peer remembers, so only messages can show an old copy. */
+  START_NOT_CHECKED;
 
   public static Bug parse(String name) {
     return EnumNames.find(Bug.class, "a bug", name);

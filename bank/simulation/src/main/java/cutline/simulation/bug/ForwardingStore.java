@@ -24,6 +24,16 @@ class ForwardingStore implements Store {
   }
 
   @Override
+  public boolean isInPlace() {
+    return real.isInPlace();
+  }
+
+  @Override
+  public void recordPlace() throws StoreException {
+    real.recordPlace();
+  }
+
+  @Override
   public void close() {
     real.close();
   }

@@ -103,6 +103,13 @@ final class PlantedBug implements BugInjector {
       case REPLAY_NOT_FORGOTTEN ->
           new ForgetfulStore(
               real, (key, value) -> value == null && key.equals(StoreKey.REPLAY.key()));
+      case MOVED_STORE_SKIPS_PEERS ->
+          new ForwardingStore(real) {
+            @Override
+            public boolean isInPlace() {
+              return true;
+            }
+          };
       case ID_REUSED ->
           new ForwardingStore(real) {
             @Override
@@ -171,8 +178,17 @@ final class PlantedBug implements BugInjector {
     return switch (bug) {
       case MARKER_OVERTAKES_MONEY -> swapped(frames, Entry.ContentCase.MARKER);
       case FIFO_BROKEN -> swapped(frames, Entry.ContentCase.MESSAGE);
+      case START_NOT_CHECKED -> frames.stream().map(PlantedBug::withoutKnownStart).toList();
       default -> frames;
     };
+  }
+
+  private static byte[] withoutKnownStart(byte[] bytes) {
+    Frame.Builder frame = parse(bytes).toBuilder();
+    if (frame.hasHello()) {
+      frame.getHelloBuilder().getKnownBuilder().clear();
+    }
+    return frame.build().toByteArray();
   }
 
   /**
@@ -238,8 +254,12 @@ final class PlantedBug implements BugInjector {
   }
 
   private static Entry entry(byte[] frame) {
+    return parse(frame).getEntry();
+  }
+
+  private static Frame parse(byte[] frame) {
     try {
-      return Frame.parseFrom(frame).getEntry();
+      return Frame.parseFrom(frame);
     } catch (InvalidProtocolBufferException e) {
       throw new AssertionError("a frame cannot be parsed", e);
     }

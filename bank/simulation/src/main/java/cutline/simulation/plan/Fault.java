@@ -42,7 +42,7 @@ public enum Fault {
   LATE_JOIN,
   /** A process is down while another process takes dozens or hundreds of snapshots. */
   ABSENCE,
-  /** An old copy of a process's directory is started, perhaps while the original is running. */
+  /** A process starts on an old copy or an empty store, perhaps while the original is running. */
   COPY,
   /** Transfers multiply as they go around a cycle of tiny channels, and some deliveries fail. */
   BACKLOG;

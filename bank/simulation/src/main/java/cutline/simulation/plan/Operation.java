@@ -136,6 +136,17 @@ public sealed interface Operation {
    */
   record Copy(@Millis long at, String process, boolean keepsOriginal) implements Operation {}
 
+  /**
+   * At the end of the simulation, starts a process on a store that lacks its last start: an empty
+   * one, or a copy with every message. The time doesn't matter.
+   *
+   * @param keepsOriginal whether the process also keeps running on its own store
+   * @param stopsPeers whether all witnesses are down
+   */
+  record WrongStore(
+      @Millis long at, String process, boolean isEmpty, boolean keepsOriginal, boolean stopsPeers)
+      implements Operation {}
+
   /** For the whole run, a process keeps only this many entries of each channel in memory. */
   record Window(@Millis long at, String process, int entries) implements Operation {
     public Window {

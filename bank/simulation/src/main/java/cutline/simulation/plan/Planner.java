@@ -92,6 +92,7 @@ public final class Planner {
     planSafetySnapshot(networkFaults.moneyDelay());
     planRollbackCrashes();
     planHeaps();
+    planWrongStore();
     operations.removeIf(operation -> operation.at() >= end);
     operations.sort(Comparator.comparingLong(Operation::at));
     return new Plan(seed, topology, opening, networkFaults, operations, end);
@@ -345,6 +346,15 @@ public final class Planner {
   private void planCopy() {
     if (isChosen(Fault.COPY) && random.nextInt(8) == 0) {
       operations.add(new Operation.Copy(anyTime(), anyName(), random.nextInt(2) == 1));
+    }
+  }
+
+  private void planWrongStore() {
+    boolean hasCopy = operations.stream().anyMatch(Operation.Copy.class::isInstance);
+    if (isChosen(Fault.COPY) && !hasCopy && random.nextInt(8) == 0) {
+      operations.add(
+          new Operation.WrongStore(
+              0, anyName(), random.nextInt(3) == 0, random.nextInt(3) == 0, random.nextInt(3) == 0));
     }
   }
 

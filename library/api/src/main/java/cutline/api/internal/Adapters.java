@@ -184,6 +184,7 @@ public final class Adapters {
         switch (refused.kind()) {
           case BUSY -> Reason.BUSY;
           case CHANNEL_FULL -> Reason.CHANNEL_FULL;
+          case PEER_OFFLINE -> Reason.PEER_OFFLINE;
           case TIMED_OUT -> Reason.TIMED_OUT;
           case NOT_FOUND -> Reason.NOT_FOUND;
           case FAILED -> Reason.FAILED;

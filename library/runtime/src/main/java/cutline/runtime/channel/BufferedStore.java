@@ -64,6 +64,18 @@ public final class BufferedStore {
     store.checkOwner();
   }
 
+  boolean isInPlace() {
+    return store.isInPlace();
+  }
+
+  void recordPlace() throws Store.StoreException {
+    store.recordPlace();
+  }
+
+  String howToTrust() {
+    return store.howToTrust();
+  }
+
   public int largeBatch() {
     return store.largeBatch();
   }

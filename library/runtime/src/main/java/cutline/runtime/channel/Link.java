@@ -25,9 +25,6 @@ public final class Link {
 
   public static final long HELLO_TIMEOUT = Duration.ofSeconds(5).toNanos();
 
-  /** How long a peer may take to notice that an earlier incarnation of this process has stopped. */
-  private static final long NOTICE_TIMEOUT = Duration.ofSeconds(15).toNanos();
-
   /**
    * After a connection ends, other copies of the peer are refused for this long, so that the peer
    * itself can reconnect.
@@ -63,9 +60,6 @@ public final class Link {
    */
   private record AwaitingClose() implements State {}
 
-  /** When the peer first and last reported a connection to another incarnation of this process. */
-  private record OtherIncarnation(long firstReported, long lastReported) {}
-
   private final boolean dials;
   private State state = new Idle(0);
 
@@ -75,12 +69,9 @@ public final class Link {
   private long sessionEnded = Long.MIN_VALUE;
   private int failures;
   private String lastFailure = "";
-  private @Nullable OtherIncarnation otherIncarnation;
 
-  /**
-   * False until this process has compared its log with the peer's, or has failed to reach the peer.
-   */
-  private boolean compared;
+  /** Whether the last attempt to dial has reached nobody. */
+  private boolean isUnreachable;
 
   /**
    * If {@code dials} is true, this process connects to the peer; otherwise, the peer connects to
@@ -101,12 +92,19 @@ public final class Link {
   void dialling() {
     check(dials && state instanceof Idle, "a process dials one connection to a peer at a time");
     state = new Dialing();
+    isUnreachable = false;
   }
 
-  boolean dialFailed(String reason, long now) {
+  void dialFailed(long now) {
     dialEnded(now);
-    otherIncarnation = null;
-    return isNews(reason);
+    isUnreachable = true;
+  }
+
+  /** Dials at once if the last attempt has reached nobody, because the peer has just shown up. */
+  void isReachableAgain() {
+    if (isUnreachable && state instanceof Idle) {
+      state = new Idle(0);
+    }
   }
 
   /**
@@ -120,7 +118,6 @@ public final class Link {
   }
 
   private void dialEnded(long now) {
-    compared = true;
     state =
         new Idle(now + Math.min(MAX_REDIAL_DELAY, MIN_REDIAL_DELAY << Math.min(failures++, 10)));
   }
@@ -157,8 +154,6 @@ public final class Link {
       earlier.session().close();
     }
     state = new Offered(made);
-    compared = true;
-    otherIncarnation = null;
   }
 
   @Nullable Offer offer() {
@@ -177,31 +172,9 @@ public final class Link {
     state = new Answered(offer);
   }
 
-  boolean isCompared() {
-    return compared;
-  }
-
-  void reportsOtherIncarnation(long now) {
-    long first = otherIncarnation == null ? now : otherIncarnation.firstReported();
-    otherIncarnation = new OtherIncarnation(first, now);
-  }
-
-  /**
-   * Returns the time until which the peer is assumed to be connected to another incarnation of this
-   * process; {@code Long.MIN_VALUE} if the peer has reported none.
-   */
-  long otherIncarnationUntil() {
-    return otherIncarnation == null
-        ? Long.MIN_VALUE
-        : dials ? Long.MAX_VALUE : otherIncarnation.lastReported() + NOTICE_TIMEOUT;
-  }
-
-  /**
-   * Returns whether the peer has reported another incarnation of this process for so long that the
-   * other incarnation must still be running.
-   */
-  boolean otherIncarnationIsStable(long now) {
-    return otherIncarnation != null && now - NOTICE_TIMEOUT >= otherIncarnation.firstReported();
+  /** Returns whether the peer has sent a valid hello on a connection that is still open. */
+  boolean hasHello() {
+    return session != null || offer() != null;
   }
 
   @Nullable Session session() {

@@ -15,13 +15,29 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Mail {
 
-  record Connected(Session session, String peer) implements Mail {}
+  /** Something has happened at the start or the end of a connection. */
+  sealed interface News extends Mail {
+    boolean isQuestion();
+  }
 
-  record DialFailed(String peer, DialFailure failure) implements Mail {}
+  record DialFailed(String peer, DialFailure failure, boolean isQuestion) implements News {}
 
-  record Greeted(Session session, Hello hello) implements Mail {}
+  sealed interface SessionNews extends News {
+    Session session();
 
-  record Refused(Session session, Refusal refusal) implements Mail {}
+    @Override
+    default boolean isQuestion() {
+      return session().isQuestion();
+    }
+  }
+
+  record Connected(Session session, String peer) implements SessionNews {}
+
+  record Greeted(Session session, Hello hello) implements SessionNews {}
+
+  record Refused(Session session, Refusal refusal) implements SessionNews {}
+
+  record Closed(Session session) implements SessionNews {}
 
   /** {@code last} is the last acknowledgement; {@code null} if none has arrived. */
   record Arrived(
@@ -33,7 +49,6 @@ public sealed interface Mail {
 
   record Numbered(Entry entry, long digest, int bytes) {}
 
-  record Closed(Session session) implements Mail {}
-
-  record Task(Runnable action, Consumer<Exception> failed) implements Mail {}
+  /** A request waits while the process is waiting for its peers. Other tasks run at once. */
+  record Task(Runnable action, Consumer<Exception> failed, boolean isRequest) implements Mail {}
 }

@@ -10,11 +10,11 @@ import cutline.runtime.ChannelLimits;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Store;
 import cutline.runtime.StoreKey;
-import cutline.runtime.Transport;
 import cutline.runtime.saved.SavedPeer;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
+import cutline.runtime.wire.Hello;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -368,9 +368,9 @@ public final class Peer {
     }
   }
 
-  /** Returns when there is something to send, a connection to make, or a hello to give up on. */
+  /** Returns when there is something to send. */
   long nextAction() {
-    return Math.min(link.greetingDeadline(), isConnected() ? nextTransmission() : link.dialAt());
+    return isConnected() ? nextTransmission() : Long.MAX_VALUE;
   }
 
   private long nextTransmission() {
@@ -400,15 +400,6 @@ public final class Peer {
     session.send(frames);
   }
 
-  /** Gives up on an overdue handshake, and dials the peer if that is due. */
-  public void reconnect(Transport transport, Mailbox mailbox, long now) {
-    link.requireGreeting(now);
-    if (link.dialAt() <= now) {
-      link.dialling();
-      transport.dial(name, Session.dialer(mailbox, name));
-    }
-  }
-
   /** Closes the connection, and returns whether there was one. */
   public boolean disconnect() {
     return link.disconnect();
@@ -435,6 +426,11 @@ public final class Peer {
 
   public @Nullable Incarnation incarnation() {
     return incarnation;
+  }
+
+  /** Returns whether this hello comes from another process than the one that was last connected. */
+  boolean isOtherThan(Hello hello) {
+    return incarnation != null && incarnation.nonce() != hello.getNonce();
   }
 
   /**

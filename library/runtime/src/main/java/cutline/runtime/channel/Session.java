@@ -38,7 +38,11 @@ public final class Session implements Transport.Receiver {
   /** The peer that this process has connected to; {@code null} if the peer made the connection. */
   private final @Nullable String dialled;
 
-  public Session(Connection connection, Mailbox mailbox, @Nullable String dialled) {
+  private final boolean isQuestion;
+
+  public Session(
+      Connection connection, Mailbox mailbox, @Nullable String dialled, boolean isQuestion) {
+    this.isQuestion = isQuestion;
     this.connection = connection;
     this.mailbox = mailbox;
     this.unhandled = new ReadThrottle(connection, MAX_UNHANDLED);
@@ -49,18 +53,23 @@ public final class Session implements Transport.Receiver {
     return dialled;
   }
 
-  static Transport.Dialer dialer(Mailbox mailbox, String peer) {
+  /** Returns whether this connection carries one of the {@link Questions}, and no channel. */
+  public boolean isQuestion() {
+    return isQuestion;
+  }
+
+  static Transport.Dialer dialer(Mailbox mailbox, String peer, boolean isQuestion) {
     return new Transport.Dialer() {
       @Override
       public Transport.Receiver connected(Connection connection) {
-        Session session = new Session(connection, mailbox, peer);
+        Session session = new Session(connection, mailbox, peer, isQuestion);
         mailbox.post(new Mail.Connected(session, peer));
         return session;
       }
 
       @Override
       public void failed(DialFailure failure) {
-        mailbox.post(new Mail.DialFailed(peer, failure));
+        mailbox.post(new Mail.DialFailed(peer, failure, isQuestion));
       }
     };
   }

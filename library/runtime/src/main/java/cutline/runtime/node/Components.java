@@ -1,13 +1,18 @@
 package cutline.runtime.node;
 
 import cutline.core.SnapshotMachine;
-import cutline.runtime.HaltCause;
 import cutline.runtime.Store;
 import cutline.runtime.Warning;
 import cutline.runtime.application.ApplicationInvoker;
 import cutline.runtime.application.CommittedEventReporter;
 import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.Handshakes;
+import cutline.runtime.channel.Hellos;
+import cutline.runtime.channel.Incarnation;
+import cutline.runtime.channel.Opening;
+import cutline.runtime.channel.Questions;
+import cutline.runtime.channel.Starts;
+import cutline.runtime.channel.Trust;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.PeerSet;
@@ -18,7 +23,6 @@ import cutline.runtime.snapshot.Initiator;
 import cutline.runtime.snapshot.RestoreProtocol;
 import cutline.runtime.snapshot.SnapshotParticipant;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +42,8 @@ record Components<S, M>(
     Initiator<S, M> initiator,
     RestoreProtocol restores,
     KeyedStateFetcher fetcher,
+    Trust trust,
+    Questions questions,
     Handshakes handshakes,
     TimerRunner<M> timers) {
 
@@ -59,7 +65,6 @@ record Components<S, M>(
    */
   static <S, M> Components<S, M> load(
       NodeContext<S, M> context,
-      BiConsumer<HaltCause, String> halt,
       long nonce,
       @Nullable Components<S, M> earlier,
       long now)
@@ -81,8 +86,6 @@ record Components<S, M>(
     Initiator<S, M> initiator = new Initiator<>(context, local, peers, snapshots, nonce);
     RestoreProtocol restores = new RestoreProtocol(context, local, peers, snapshots, initiator);
     KeyedStateFetcher fetcher = new KeyedStateFetcher(context, peers, snapshots::piece);
-    Handshakes handshakes =
-        new Handshakes(context, local, nonce, peers, restores, halt, earlier != null);
     events.load();
     peers.load(now);
     invoker.at(now);
@@ -92,6 +95,9 @@ record Components<S, M>(
     invoker.load();
     initiator.load(now);
     local.save(local.lastSnapshot());
+    Starts starts = new Starts(context.store(), new Incarnation(local.incarnation(), nonce), peers);
+    Trust trust = new Trust(context, local, peers, earlier == null ? null : earlier.trust, now);
+    Hellos hellos = new Hellos(context, local, peers, starts, trust, restores);
     return new Components<>(
         context,
         local,
@@ -104,7 +110,9 @@ record Components<S, M>(
         initiator,
         restores,
         fetcher,
-        handshakes,
+        trust,
+        new Questions(peers, hellos, trust),
+        new Handshakes(context, peers, starts, trust, hellos, restores),
         timers);
   }
 
@@ -119,6 +127,10 @@ record Components<S, M>(
                         .formatted(context.name(), id)));
     Cuts cuts = new Cuts(context.store(), context.config().snapshots().kept(), expired);
     return new KeyedState(context.store(), cuts);
+  }
+
+  Opening opening(boolean isQuestion) {
+    return isQuestion ? questions : handshakes;
   }
 
   SnapshotMachine<?> machine() {
@@ -136,7 +148,8 @@ record Components<S, M>(
 
   /** Continues the work that was in the store. Call this once, in the first step. */
   void resume(long now, StepClock clock) {
-    undelivered.replay(clock::isOutOfTime);
+    handshakes.settle(now);
+    undelivered.replay(() -> !trust.standing().mayConnect() || clock.isOutOfTime());
     events.reportStart();
     snapshots.abandonIfLarge();
     initiator.abortIfLarge(now);
@@ -146,7 +159,7 @@ record Components<S, M>(
     initiator.expire(now);
     snapshots.expire(now);
     restores.at(now);
-    handshakes.settle(now);
+    trust.at(now);
     fetcher.at(now);
   }
 
@@ -156,7 +169,13 @@ record Components<S, M>(
             Math.min(initiator.nextAction(), events.dueAt()),
             Math.min(snapshots.nextAction(), restores.deadline())),
         Math.min(
-            handshakes.nextAction(now), Math.min(peers.nextAction(), fetcher.nextAction(now))));
+            Math.min(nextDial(), trust.nextAction()),
+            Math.min(peers.nextAction(), fetcher.nextAction(now))));
+  }
+
+  /** Returns when there is a connection to make, or one to give up on. */
+  long nextDial() {
+    return Math.min(questions.nextAction(), handshakes.nextAction());
   }
 
   void checkInvariants() {

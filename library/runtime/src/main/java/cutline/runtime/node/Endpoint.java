@@ -110,12 +110,15 @@ public final class Endpoint implements Transport.Acceptor {
               "it says that it is %s, but its certificate is for %s"
                   .formatted(Untrusted.line(from), connection.identity()));
         }
-        if (attached == null || attached.isClosed()) {
+        if (attached == null) {
           connection.send(List.of(Frame.newBuilder().setRefusal(NOT_READY).build().toByteArray()));
+        }
+        // An engine that has stopped doesn't refuse, because its peers would wait for it.
+        if (attached == null || attached.isClosed()) {
           connection.close();
           yield null;
         }
-        yield new Session(connection, attached, null);
+        yield new Session(connection, attached, null, first.getHello().getQuestion());
       }
       case REFUSAL, ENTRY, ACKNOWLEDGEMENT, KIND_NOT_SET ->
           throw new MalformedException("the first frame must be a hello or a request");

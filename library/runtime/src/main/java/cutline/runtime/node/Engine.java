@@ -3,6 +3,7 @@ package cutline.runtime.node;
 import static cutline.runtime.Invariant.check;
 
 import cutline.runtime.CallGuard;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.HaltCause;
 import cutline.runtime.MessageCodec;
@@ -12,14 +13,13 @@ import cutline.runtime.Store;
 import cutline.runtime.Transport;
 import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.BufferedStore;
-import cutline.runtime.channel.Handshakes;
 import cutline.runtime.channel.Link;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
-import cutline.runtime.channel.Session;
+import cutline.runtime.channel.Standing;
 import cutline.runtime.snapshot.RestoreProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,6 +62,7 @@ public final class Engine<S, M> {
   private final NodeContext<S, M> context;
   private final Transport transport;
   private final Mailbox mailbox = new Mailbox();
+  private final Gate gate = new Gate();
   private final long nonce;
   private Components<S, M> components;
   private EntryDispatcher dispatcher;
@@ -106,7 +107,7 @@ public final class Engine<S, M> {
     this.transport = transport;
     this.now = time;
     this.nonce = config.random().getAsLong();
-    this.components = Components.load(context, this::halt, nonce, null, now);
+    this.components = Components.load(context, nonce, null, now);
     this.dispatcher = new EntryDispatcher(components);
   }
 
@@ -119,7 +120,8 @@ public final class Engine<S, M> {
     mailbox.post(
         new Mail.Task(
             () -> action.accept(access),
-            failure -> context.listener().failed("an action was undone", failure)));
+            failure -> context.listener().failed("an action was undone", failure),
+            false));
   }
 
   /**
@@ -129,6 +131,26 @@ public final class Engine<S, M> {
    */
   public <T extends @Nullable Object> CompletableFuture<T> call(
       Function<NodeAccess<S, M>, T> question) {
+    return enqueue(question, false);
+  }
+
+  /**
+   * Like {@link #call}, for anything that a user may rely on. Such a request runs only while the
+   * process may trust its store. It waits up to 10 seconds for the peers to vouch, and then fails
+   * with an {@link EngineRefusedException}.
+   */
+  public <T extends @Nullable Object> CompletableFuture<T> request(
+      Function<NodeAccess<S, M>, T> action) {
+    return enqueue(
+        given -> {
+          components.trust().requireCurrent();
+          return action.apply(given);
+        },
+        true);
+  }
+
+  private <T extends @Nullable Object> CompletableFuture<T> enqueue(
+      Function<NodeAccess<S, M>, T> question, boolean isRequest) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     mailbox.post(
         new Mail.Task(
@@ -136,7 +158,8 @@ public final class Engine<S, M> {
               T value = question.apply(access);
               context.afterCommit(() -> answer.complete(value));
             },
-            answer::completeExceptionally));
+            answer::completeExceptionally,
+            isRequest));
     return answer;
   }
 
@@ -157,9 +180,20 @@ public final class Engine<S, M> {
     return mailbox.isClosed();
   }
 
-  /** For tests: sets whether this engine trusts its stored state without asking its peers. */
-  void trustState(boolean trust) {
-    components.handshakes().trustState(trust);
+  /**
+   * For tests and the test kit, whose stores are never lost or copied: skips the questions of a
+   * start. Call this before the first step.
+   */
+  public void assumeVouchedFor() {
+    components.trust().assumeVouchedFor();
+  }
+
+  /**
+   * Makes this process connect to nobody while another one answers under its own name, which the
+   * transport must be able to dial. Call this before the first step.
+   */
+  public void awaitRival() {
+    components.trust().awaitRival(now);
   }
 
   /**
@@ -230,6 +264,7 @@ public final class Engine<S, M> {
       return;
     }
     dispatcher.inboxes().work();
+    gate.release(standing(), now, clock, this::run);
     if (nextTick() <= now) {
       tick();
     }
@@ -244,6 +279,7 @@ public final class Engine<S, M> {
       if (!commit()) {
         return;
       }
+      components.trust().recordPlace();
     } catch (Store.StoreException e) {
       halt(HaltCause.STORE, "its state could not be made durable: " + e.getMessage());
       return;
@@ -256,20 +292,32 @@ public final class Engine<S, M> {
   }
 
   private void handle(Mail item) {
-    Handshakes handshakes = components.handshakes();
     switch (item) {
       case Mail.Arrived arrived -> dispatcher.arrived(arrived, now);
       case Mail.Task task -> {
-        // A process that has been replaced must not answer from its old state.
-        checkOwnerAt(now);
-        run(task.action(), task.failed());
+        if (!task.isRequest() || !gate.hold(task, standing(), now)) {
+          run(task);
+        }
       }
-      case Mail.Connected(Session session, String peer) -> handshakes.connected(session, peer, now);
-      case Mail.DialFailed failed -> handshakes.dialFailed(failed.peer(), failed.failure(), now);
-      case Mail.Greeted greeted -> handshakes.greeted(greeted.session(), greeted.hello(), now);
-      case Mail.Refused refused -> handshakes.refused(refused.session(), refused.refusal(), now);
-      case Mail.Closed(Session session) -> handshakes.closed(session, now);
+      case Mail.News news -> {
+        boolean wasAsking = !standing().mayConnect();
+        components.opening(news.isQuestion()).handle(news, now);
+        components.handshakes().settle(now);
+        if (wasAsking) {
+          dispatcher.inboxes().work(); // Stored messages go before the requests that follow.
+        }
+      }
     }
+  }
+
+  private Standing standing() {
+    return components.trust().standing();
+  }
+
+  private void run(Mail.Task task) {
+    // A process that has been replaced must not answer from its old state.
+    checkOwnerAt(now);
+    run(task.action(), task.failed());
   }
 
   private void checkOwnerAt(long time) {
@@ -290,7 +338,7 @@ public final class Engine<S, M> {
    * now.
    */
   private long earliestTick() {
-    return components.peers().restoring() == null && components.handshakes().trustsState()
+    return components.peers().restoring() == null && standing().mayConfirm()
         ? pausedUntil
         : Long.MAX_VALUE;
   }
@@ -329,7 +377,7 @@ public final class Engine<S, M> {
     boolean hasApplicationChanged = components.invoker().save();
     boolean isUrgent =
         hasApplicationChanged || components.restores().isDecided() || ownerCheckAt <= now;
-    if (!isUrgent && peers.mayWait(now) && components.events().mayWait(now)) {
+    if (!isUrgent && peers.mayWait(now) && components.events().mayWait(now) && components.nextDial() > now) {
       return false;
     }
     BufferedStore store = context.store();
@@ -386,10 +434,10 @@ public final class Engine<S, M> {
       String name = peer.name();
       peer.transmit(now, undelivered.stopReason(name));
       listener.measured(name, peer.backlog(), undelivered.isBlocked(name));
-      peer.reconnect(transport, mailbox, now);
     }
-    boolean isUpToDate = components.peers().outdatedReason() == null;
-    listener.measuredSelf(components.keyed().timers().earliest(), isUpToDate);
+    components.questions().ask(transport, mailbox, now);
+    components.handshakes().dial(transport, mailbox, now);
+    listener.measuredSelf(components.keyed().timers().earliest(), standing().mayConfirm());
   }
 
   /** Restores this process to its part of a snapshot, with empty logs. */
@@ -404,7 +452,7 @@ public final class Engine<S, M> {
           attempt.id(),
           0,
           decision.request());
-      components = Components.load(context, this::halt, nonce, before, now);
+      components = Components.load(context, nonce, before, now);
     } catch (Store.StoreException e) {
       halt(HaltCause.STORE, "a restore could not be made durable: " + e.getMessage());
       return;
@@ -422,7 +470,7 @@ public final class Engine<S, M> {
   public long nextStep() {
     long work = dispatcher.inboxes().hasWork() ? Math.max(now, pausedUntil) : Long.MAX_VALUE;
     work = Math.min(work, Math.max(earliestTick(), components.timers().nextAction(now)));
-    work = Math.min(work, ownerCheckAt);
+    work = Math.min(work, Math.min(ownerCheckAt, gate.nextAction(standing(), now)));
     return Math.min(nextTick(), work == now ? now : Math.min(work, components.nextDeadline(now)));
   }
 

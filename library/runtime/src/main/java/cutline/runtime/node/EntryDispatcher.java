@@ -25,7 +25,7 @@ final class EntryDispatcher {
   EntryDispatcher(Components<?, ?> components) {
     this.components = components;
     this.context = components.context();
-    this.inboxes = new Inboxes(components.undelivered(), this::handleEntry);
+    this.inboxes = new Inboxes(components.undelivered(), components.trust(), this::handleEntry);
   }
 
   Inboxes inboxes() {
@@ -36,7 +36,7 @@ final class EntryDispatcher {
     Session session = arrived.session();
     Peer peer = components.peers().connectedBy(session);
     if (peer == null) {
-      peer = components.handshakes().agreed(session);
+      peer = components.handshakes().agreed(session, now);
     }
     if (peer != null) {
       acknowledged(peer, arrived, now);

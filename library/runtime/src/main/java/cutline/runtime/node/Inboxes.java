@@ -5,6 +5,7 @@ import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.Session;
+import cutline.runtime.channel.Trust;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BiConsumer;
@@ -29,6 +30,7 @@ final class Inboxes {
   }
 
   private final UndeliveredMessages<?> undelivered;
+  private final Trust trust;
   private final BiConsumer<Peer, Mail.Numbered> handler;
 
   /** The inboxes that aren't empty, in the order of their next turns. */
@@ -38,7 +40,8 @@ final class Inboxes {
   private int overdueSteps;
   private StepClock clock = StepClock.NONE;
 
-  Inboxes(UndeliveredMessages<?> undelivered, BiConsumer<Peer, Mail.Numbered> handler) {
+  Inboxes(UndeliveredMessages<?> undelivered, Trust trust, BiConsumer<Peer, Mail.Numbered> handler) {
+    this.trust = trust;
     this.undelivered = undelivered;
     this.handler = handler;
   }
@@ -68,7 +71,12 @@ final class Inboxes {
         return true;
       }
     }
-    return undelivered.canDeliver();
+    return hasStoredWork();
+  }
+
+  /** Delivering a stored message has effects, too, so it waits until the peers have vouched. */
+  private boolean hasStoredWork() {
+    return undelivered.canDeliver() && trust.standing().mayConnect();
   }
 
   /** Handles entries until none is ready, or the step has done enough. */
@@ -89,8 +97,12 @@ final class Inboxes {
   /** Alternates between messages that have waited in the store and those in the inboxes. */
   private boolean handleNext() {
     return (budget + overdueSteps) % 2 == 0
-        ? undelivered.deliverNext() || takeTurn()
-        : takeTurn() || undelivered.deliverNext();
+        ? deliverStored() || takeTurn()
+        : takeTurn() || deliverStored();
+  }
+
+  private boolean deliverStored() {
+    return hasStoredWork() && undelivered.deliverNext();
   }
 
   private boolean takeTurn() {

@@ -183,9 +183,9 @@ public final class NodeAccess<S, M> implements Sender<M> {
     }
   }
 
-  /** Throws an {@link EngineRefusedException} if this process knows that its state is outdated. */
-  public void requireUpToDate() {
-    components.get().peers().requireUpToDate();
+  /** Returns the peers that must vouch for this process's store before it confirms a request. */
+  public List<String> awaitedPeers() {
+    return components.get().trust().standing().awaited();
   }
 
   /** Throws an {@link EngineRefusedException} while this process is {@link #restoring}. */

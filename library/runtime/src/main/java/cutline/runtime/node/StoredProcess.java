@@ -206,7 +206,9 @@ public record StoredProcess(
   public static void restore(
       Store store, SnapshotId snapshot, long epoch, String attempt, long incarnation)
       throws Store.StoreException {
-    restore(new BufferedStore(store), snapshot, epoch, attempt, incarnation, "");
+    BufferedStore buffered = new BufferedStore(store);
+    buffered.delete(StoreKey.STARTS.key()); // An old copy is wanted here.
+    restore(buffered, snapshot, epoch, attempt, incarnation, "");
   }
 
   /**

@@ -10,7 +10,7 @@ import cutline.runtime.Store;
 import cutline.runtime.StoreKey;
 import cutline.runtime.Untrusted;
 import cutline.runtime.channel.BufferedStore;
-import cutline.runtime.channel.Handshakes;
+import cutline.runtime.channel.Hellos;
 import cutline.runtime.channel.LocalProcess;
 import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
@@ -84,7 +84,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code docs/internals/protocol.md#restoring-a-snapshot} has the rules on the wire.
  */
-public final class RestoreProtocol implements Handshakes.Restores {
+public final class RestoreProtocol implements Hellos.Restores {
 
   /** Maximum length of an attempt's id, not counting the coordinator's name. */
   private static final int MAX_ID_SUFFIX = 60;

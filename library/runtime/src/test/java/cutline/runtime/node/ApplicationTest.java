@@ -63,7 +63,7 @@ class ApplicationTest {
     NodeConfig config = NodeUnderTest.config("A", 1);
     Engine<State, Coins> engine =
         new Engine<>(config, clockwork, new PurseCodec(0), store, (_, _) -> {}, listener, 0);
-    engine.trustState(true);
+    engine.assumeVouchedFor();
     engine.step(0);
     return engine;
   }
@@ -188,8 +188,10 @@ class ApplicationTest {
 
   @Test
   void thereAreNoTicksWhileTheStateMayBeOutdated() throws Exception {
-    Engine<State, Coins> engine = engine(new MemoryStore());
-    engine.trustState(false);
+    NodeConfig config = NodeUnderTest.config("A", 1);
+    Engine<State, Coins> engine =
+        new Engine<>(
+            config, new Clockwork(), new PurseCodec(0), new MemoryStore(), (_, _) -> {}, listener, 0);
     engine.step(7);
     assertThat(ticks).isZero();
   }

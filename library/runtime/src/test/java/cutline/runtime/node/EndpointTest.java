@@ -233,7 +233,7 @@ class EndpointTest implements ControlConnection.Handler {
 
   @Test
   void aDialledProcessMustSayHelloFirst() {
-    Session session = new Session(new Answers(), new Mailbox(), "C");
+    Session session = new Session(new Answers(), new Mailbox(), "C", false);
     for (Frame frame : List.of(PlayedPeer.coins(1, 1, 5), PlayedPeer.acknowledgement(1))) {
       assertThatThrownBy(() -> session.received(frame.toByteArray()))
           .isInstanceOf(MalformedException.class)
@@ -250,11 +250,11 @@ class EndpointTest implements ControlConnection.Handler {
   }
 
   @Test
-  void aStoppedNodeCountsAsNone() throws MalformedException {
+  void aStoppedNodeDoesNotAnswerSoThatItsPeersCanSkipIt() throws MalformedException {
     NodeUnderTest b = attachNode();
     b.engine.halt(HaltCause.BUG, "of a bug");
     receiver.received(PlayedPeer.hello(Hello.newBuilder().setSystem("bank")).toByteArray());
-    assertThat(answers.getFirst().getRefusal().getCode()).isEqualTo(Refusal.Code.NOT_READY);
+    assertThat(answers).isEmpty();
     assertThat(closed).isTrue();
     assertThat(b.engine.mailbox().isEmpty()).isTrue();
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class FencingTest extends HandshakeFixture {
 
   private static final String SECOND =
-      "another process is known as A: the refused process is a second copy, or has lost its state";
+      "another incarnation of A is known, and this one isn't later";
 
   @Test
   void aLaterIncarnationReplacesAnEarlierOne() {
@@ -31,7 +31,7 @@ class FencingTest extends HandshakeFixture {
     assertRefused(
         a(greetingOfA()),
         Code.FENCED,
-        "a later incarnation of A is known (number 2; this is number 1)");
+        SECOND);
   }
 
   /**
@@ -47,7 +47,7 @@ class FencingTest extends HandshakeFixture {
     assertThat(real.numbers()).containsExactly(1L);
     real.close();
     b.step();
-    assertRefused(a(greetingOfA().setIncarnation(2).setNonce(9)), Code.CONNECTED, other);
+    assertRefused(a(greetingOfA().setIncarnation(2).setNonce(9)), Code.NOT_READY, other);
     assertAccepted(a(greetingOfA().setAcknowledged(0)));
     assertThat(b.told.warnings).isEmpty();
   }
@@ -71,7 +71,7 @@ class FencingTest extends HandshakeFixture {
     PlayedPeer earlier = PlayedPeer.dials(later, "A");
     earlier.says(earlier.hello());
     assertRefused(
-        earlier, Code.FENCED, "a later incarnation of A is known (number 2; this is number 1)");
+        earlier, Code.FENCED, SECOND);
   }
 
   @Test
@@ -85,7 +85,7 @@ class FencingTest extends HandshakeFixture {
   void aSecondProcessOfTheSameIdentityIsFenced() {
     leave(agreed(greetingOfA()).says(coins(1, 1, 5)));
     assertRefused(a(greetingOfA().setNonce(9).setSent(1)), Code.FENCED, SECOND);
-    assertThat(b.told.warningKinds).contains(Warning.Kind.DUPLICATE_PROCESS);
+    assertThat(b.told.warningKinds).contains(Warning.Kind.REFUSED);
   }
 
   @Test
@@ -97,49 +97,21 @@ class FencingTest extends HandshakeFixture {
   }
 
   @Test
-  void aProcessWithoutHistoryMayStartOver() {
+  void aProcessThatStartsOverIsFencedEvenWithoutHistory() {
     leave(agreed(greetingOfA()));
-    assertAccepted(a(greetingOfA().setNonce(9)));
+    assertRefused(a(greetingOfA().setNonce(9)), Code.FENCED, SECOND);
   }
 
   @Test
-  void aFencedProcessStopsWithOneLine() {
+  void aFencedProcessEndsItsConnectionsAndConfirmsNothing() {
     PlayedPeer a = PlayedPeer.connected(b, "A");
     PlayedPeer c = PlayedPeer.connected(b, "C");
-    a.arrive(refusal(Code.FENCED, "a later incarnation\nof B is known"));
-    c.arrive(refusal(Code.FENCED, "a later incarnation of B is known"));
-    b.step();
-    assertThat(b.engine.isHalted()).isTrue();
-    assertThat(b.told.halts)
-        .containsExactly("B stops: A's address says: a later incarnation of B is known");
+    a.says(refusal(Code.FENCED, "a later incarnation\nof B is known"));
+    assertThat(b.request())
+        .startsWith("OUTDATED_STATE")
+        .contains("a later incarnation of B is known");
     assertThat(a.isClosed()).isTrue();
     assertThat(c.isClosed()).isTrue();
-  }
-
-  @Test
-  void aProcessFencedByAPeerItDialledStops() {
-    PlayedPeer.accepts(b, "C").says(refusal(Code.FENCED, "a later incarnation of B is known"));
-    assertThat(b.told.halts)
-        .containsExactly("B stops: C's address says: a later incarnation of B is known");
-  }
-
-  @Test
-  void nothingHappensAfterTheEnd() {
-    PlayedPeer c = PlayedPeer.connected(b, "C");
-    int commits = b.store.commits();
-    c.arrive(refusal(Code.FENCED, "a later incarnation of B is known"));
-    b.act(() -> b.purse.pay("A", 5, 0, b.access()));
-    assertThat(b.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE);
-    assertThat(b.store.commits()).isEqualTo(commits);
-  }
-
-  @Test
-  void aFencedProcessCommitsNothingOfItsLastStep() {
-    PlayedPeer c = PlayedPeer.connected(b, "C");
-    int commits = b.store.commits();
-    b.engine.post(access -> b.purse.pay("A", 5, 0, access));
-    c.says(refusal(Code.FENCED, "a later incarnation of B is known"));
-    assertThat(b.store.commits()).isEqualTo(commits);
   }
 
   @Test
@@ -148,7 +120,7 @@ class FencingTest extends HandshakeFixture {
     b.after(Link.HELLO_TIMEOUT);
     assertThat(c.isClosed()).isTrue();
     c.says(refusal(Code.FENCED, "a later incarnation of B is known"));
-    assertThat(b.engine.isHalted()).isFalse();
+    assertThat(b.request()).isEqualTo("confirmed");
   }
 
   @Test
@@ -157,7 +129,7 @@ class FencingTest extends HandshakeFixture {
     PlayedPeer stranger = PlayedPeer.dials(b, "A");
     stranger.arrive(hello(greetingOfA().setSystem("other")), refusal(Code.FENCED, "stop"));
     b.step();
-    assertThat(b.engine.isHalted()).isFalse();
+    assertThat(b.pay("C", 1)).isEmpty();
     assertThat(stranger.isClosed()).isTrue();
     assertThat(b.told.warnings.getLast()).isEqualTo("B was refused by A's address: stop");
   }
@@ -166,41 +138,18 @@ class FencingTest extends HandshakeFixture {
   void aCopyConnectsToNobodyWhileTheOriginalIsConnected() {
     NodeUnderTest copy = NodeUnderTest.named("A");
     copy.pay("B", 5);
+    PlayedPeer b = PlayedPeer.accepts(copy, "B");
     PlayedPeer.accepts(copy, "C")
         .says(refusal(Code.CONNECTED, "another process named A is connected to C"));
-    PlayedPeer b = PlayedPeer.connected(copy, "B");
+    b.says(b.hello());
     copy.after(Duration.ofMinutes(1));
     assertThat(b.numbers()).isEmpty();
+    assertThat(copy.request()).isEqualTo("waiting");
+    assertThat(copy.told.warnings)
+        .containsExactly(
+            "A is waiting for C (connected to another process with this name: stop one of the two)");
     copy.takeDial("C").failed(DialFailure.absent("connection refused"));
     copy.step();
     assertThat(b.numbers()).containsExactly(1L);
-  }
-
-  /**
-   * A reports that another copy of B is connected, but then falls silent. B must not wait for A
-   * forever.
-   */
-  @Test
-  void aSilentPeerNoLongerHasTheOriginal() {
-    NodeUnderTest node = NodeUnderTest.named("B");
-    node.pay("C", 5);
-    PlayedPeer a = PlayedPeer.dials(node, "A");
-    a.says(a.hello()).says(refusal(Code.CONNECTED, "another B is connected to A"));
-    PlayedPeer c = PlayedPeer.connected(node, "C");
-    assertThat(c.numbers()).isEmpty();
-    assertThat(node.engine.nextStep()).isLessThan(Duration.ofMinutes(1).toNanos());
-    node.after(node.engine.nextStep());
-    assertThat(node.engine.nextStep()).isGreaterThan(node.now);
-    assertThat(c.numbers()).containsExactly(1L);
-  }
-
-  /** At first, the other process may just be this one's previous incarnation. */
-  @Test
-  void aCopyWarnsOnlyIfTheOriginalStaysConnected() {
-    for (int attempt = 0; attempt < 2; attempt++) {
-      PlayedPeer.accepts(b, "C").says(refusal(Code.CONNECTED, "another B is connected to C"));
-      assertThat(b.told.warnings).hasSize(attempt);
-      b.step().after(Duration.ofSeconds(15));
-    }
   }
 }

@@ -20,6 +20,7 @@ final class FragileStore implements Store {
   private int crashAfter;
   private int failAt;
   private int commits;
+  private boolean isInPlace = true;
   private Runnable onCommit = () -> {};
 
   /** Simulates a crash right before the commit with this number, counted from 1. */
@@ -45,6 +46,28 @@ final class FragileStore implements Store {
 
   int commits() {
     return commits;
+  }
+
+  /** Returns a copy that knows that it isn't in its place. */
+  FragileStore moved() {
+    FragileStore copy = copy();
+    copy.isInPlace = false;
+    return copy;
+  }
+
+  @Override
+  public boolean isInPlace() {
+    return isInPlace;
+  }
+
+  @Override
+  public void recordPlace() {
+    isInPlace = true;
+  }
+
+  @Override
+  public String howToTrust() {
+    return "say so";
   }
 
   FragileStore copy() {

@@ -2,11 +2,11 @@ package cutline.runtime.node;
 
 import static cutline.runtime.node.PlayedPeer.acknowledgement;
 import static cutline.runtime.node.PlayedPeer.hello;
-import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.runtime.channel.Link;
 import cutline.runtime.wire.Hello;
+import cutline.runtime.wire.Refusal;
 import cutline.runtime.wire.Refusal.Code;
 
 /** A process B, and the steps with which a test plays its peer A. */
@@ -16,7 +16,8 @@ abstract class HandshakeFixture {
   final NodeUnderTest b = NodeUnderTest.named("B");
 
   static void assertRefused(PlayedPeer peer, Code code, String reason) {
-    assertThat(peer.refusalHeard()).contains(refusal(code, reason).getRefusal());
+    assertThat(peer.refusalHeard().map(Refusal::getCode)).contains(code);
+    assertThat(peer.refusalHeard().map(Refusal::getReason)).contains(reason);
     assertThat(peer.isClosed()).isTrue();
   }
 

@@ -10,6 +10,7 @@ import cutline.runtime.Warning;
 import cutline.runtime.channel.Link;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
+import cutline.runtime.wire.KnownStart;
 import cutline.runtime.wire.Refusal.Code;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,7 @@ class HandshakeTest extends HandshakeFixture {
             .setTo("A")
             .setIncarnation(1)
             .setNonce(1)
+            .setKnown(KnownStart.getDefaultInstance())
             .build();
     assertThat(a.helloHeard()).contains(expected);
     assertThat(c.helloHeard()).contains(expected.toBuilder().setTo("C").build());
@@ -35,8 +37,10 @@ class HandshakeTest extends HandshakeFixture {
 
   @Test
   void anotherSystemIsRefused() {
+    PlayedPeer stray = a(greetingOfA().setSystem("other"));
+    assertThat(stray.refusalHeard().orElseThrow().getOtherSystem()).isTrue();
     assertRefused(
-        a(greetingOfA().setSystem("other")),
+        stray,
         Code.WRONG_IDENTITY,
         "they belong to different systems (A belongs to other, B belongs to bank)");
     assertThat(b.told.warnings)
@@ -131,10 +135,11 @@ class HandshakeTest extends HandshakeFixture {
 
   @Test
   void aPeerCannotCompleteAHandshakeThatWasNotAnswered() {
-    b.engine.trustState(false);
-    PlayedPeer a = a(greetingOfA()).says(coins(1, 1, 5));
+    NodeUnderTest node = NodeUnderTest.asking("B", new FragileStore(), 1);
+    PlayedPeer a = PlayedPeer.dials(node, "A");
+    a.says(a.hello()).says(coins(1, 1, 5));
     assertThat(a.heard()).isEmpty();
-    assertThat(b.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE);
+    assertThat(node.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE);
   }
 
   @Test
@@ -149,7 +154,7 @@ class HandshakeTest extends HandshakeFixture {
 
   @Test
   void aHelloWhoseConnectionHasEndedIsNotAnswered() {
-    NodeUnderTest node = NodeUnderTest.distrustful("B");
+    NodeUnderTest node = NodeUnderTest.asking("B", new FragileStore(), 1);
     PlayedPeer a = PlayedPeer.dials(node, "A");
     a.says(a.hello()).close();
     PlayedPeer.connected(node, "C");

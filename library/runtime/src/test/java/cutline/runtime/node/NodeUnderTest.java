@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ final class NodeUnderTest {
       FragileStore store,
       @Nullable ProcessObserver<State, Coins> observer,
       Purse.Habit habit) {
-    this(config, store, observer, habit, engine -> engine.trustState(true));
+    this(config, store, observer, habit, Engine::assumeVouchedFor);
   }
 
   private NodeUnderTest(
@@ -92,10 +93,9 @@ final class NodeUnderTest {
     return new NodeUnderTest(config(name, 1), new FragileStore()).step();
   }
 
-  /** Returns an engine that compares its state with its peers' first, as a real one does. */
-  static NodeUnderTest distrustful(String name) {
-    return new NodeUnderTest(config(name, 1), new FragileStore(), null, Purse.Habit.KEEP, _ -> {})
-        .step();
+  /** Returns an engine that asks its peers first, as a real one does. */
+  static NodeUnderTest asking(String name, FragileStore store, long nonce) {
+    return new NodeUnderTest(config(name, nonce), store, null, Purse.Habit.KEEP, _ -> {}).step();
   }
 
   static NodeUnderTest of(Topology topology) {
@@ -178,6 +178,20 @@ final class NodeUnderTest {
   NodeUnderTest act(Runnable action) {
     engine.post(_ -> action.run());
     return step();
+  }
+
+  /** Makes a request, and returns "confirmed", "waiting", or why it was refused. */
+  String request() {
+    CompletableFuture<String> outcome = beginRequest();
+    step();
+    return outcome.getNow("waiting");
+  }
+
+  CompletableFuture<String> beginRequest() {
+    return engine
+        .request(_ -> "confirmed")
+        .exceptionally(failure ->
+            ((EngineRefusedException) failure).kind() + ": " + failure.getMessage());
   }
 
   Optional<String> pay(String to, int amount) {

@@ -5,12 +5,10 @@ import static cutline.runtime.node.PlayedPeer.coins;
 import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.runtime.DialFailure;
 import cutline.runtime.PeerStatus;
 import cutline.runtime.Warning;
-import cutline.runtime.channel.Handshakes;
 import cutline.runtime.channel.Link;
 import cutline.runtime.channel.LogDigest;
 import cutline.runtime.channel.SequenceSet;
@@ -61,18 +59,16 @@ class OutdatedStateTest extends HandshakeFixture {
       assertThat(b.pay("C", 5).orElseThrow())
           .startsWith("this process was started without its latest state: ");
       b.step().after(Link.MAX_REDIAL_DELAY);
-      c = PlayedPeer.accepts(b, "C");
-      c.says(c.hello());
-      assertThat(c.acknowledgements()).isEmpty();
+      assertThat(b.isDialling("C")).isFalse();
       assertThat(b.access().peers()).noneMatch(PeerStatus::isConnected);
       agreed(greetingOfA());
+      c = PlayedPeer.connected(b, "C");
       assertThat(b.access().peers()).allMatch(PeerStatus::isConnected);
       assertThat(b.pay("C", 5)).isEmpty();
     }
-    // The first time, B has never met A.
     assertThat(b.told.warnings)
         .containsExactly(
-            "B was started with an empty store, but A knows it from before. Start it with its earlier store",
+            "B was started from an old copy of its state and has closed all connections: A has received 1 entries, but was sent only 0. Put back the newest copy",
             "B was started from an old copy of its state and has closed all connections: 1 entries from A were acknowledged, but only 0 were received. Put back the newest copy");
   }
 
@@ -82,47 +78,16 @@ class OutdatedStateTest extends HandshakeFixture {
     PlayedPeer.accepts(b, "C").says(refusal(Code.OUTDATED, "we have received more"));
     assertThat(a.isClosed()).isTrue();
     assertThat(b.pay("A", 5)).isPresent();
-    assertThatThrownBy(b.access()::requireUpToDate).hasMessageEndingWith("we have received more");
-    assertThat(b.told.warningKinds).containsExactly(Warning.Kind.LOST_STATE);
-  }
-
-  /**
-   * The process must ask all peers, because perhaps only one of them knows that the process was
-   * started from an old copy of its state.
-   */
-  @Test
-  void noTransfersAreMadeBeforeAllPeersAreAsked() throws Exception {
-    NodeUnderTest old = NodeUnderTest.distrustful("A");
-    old.pay("B", 5);
-    PlayedPeer b = PlayedPeer.connected(old, "B");
-    assertThat(b.heard()).allMatch(Frame::hasHello);
-    old.takeDial("C").failed(DialFailure.absent("connection refused"));
-    old.step();
-    assertThat(b.numbers()).containsExactly(1L);
+    assertThat(b.request()).contains("OUTDATED_STATE").contains("we have received more");
+    assertThat(b.told.warningKinds).containsExactly(Warning.Kind.OUTDATED_STATE);
   }
 
   @Test
-  void anUnreachablePeerDelaysTransfersOnlyBriefly() {
-    NodeUnderTest late = NodeUnderTest.distrustful("B");
-    late.pay("C", 5);
-    PlayedPeer c = PlayedPeer.connected(late, "C");
-    assertThat(late.engine.nextStep()).isEqualTo(Handshakes.COMPARISON_TIMEOUT);
-    late.after(Handshakes.COMPARISON_TIMEOUT);
-    assertThat(c.numbers()).containsExactly(1L);
-  }
-
-  @Test
-  void aSilentPeerIsWaitedFor() {
-    NodeUnderTest old = NodeUnderTest.distrustful("A");
-    old.pay("B", 5);
-    PlayedPeer b = PlayedPeer.connected(old, "B");
-    PlayedPeer c = PlayedPeer.accepts(old, "C");
-    assertThat(old.after(Handshakes.COMPARISON_TIMEOUT).engine.nextStep()).isGreaterThan(old.now);
-    old.after(Link.HELLO_TIMEOUT - 1 - old.now);
-    assertThat(b.numbers()).isEmpty();
-    c.says(refusal(Code.OUTDATED, "we have received more"));
-    old.after(Duration.ofHours(1));
-    assertThat(b.numbers()).isEmpty();
+  void aStoreThatHasMetNobodyIsCalledEmpty() {
+    PlayedPeer.accepts(b, "C").says(refusal(Code.OUTDATED, "we have received more"));
+    assertThat(b.told.warnings)
+        .containsExactly(
+            "B was started with an empty store, but C knows it from before. Start it with its earlier store");
   }
 
   @Test
@@ -150,13 +115,11 @@ class OutdatedStateTest extends HandshakeFixture {
     for (long digest : new long[] {ofBoth + 1, ofFirst, 7}) {
       PlayedPeer peer = PlayedPeer.accepts(node, "B");
       peer.says(hello(peer.greeting().setReceived(2).setReceivedDigest(digest)));
-      assertRefused(
-          peer, Code.LOG_MISMATCH, "B has received entries that differ from those it was sent");
-      assertThat(node.pay("C", 1)).isPresent();
+      assertThat(node.request()).contains("B has received entries that differ from those it was sent");
       node.step().after(Duration.ofSeconds(2));
     }
     PlayedPeer peer = PlayedPeer.accepts(node, "B");
-    assertAccepted(peer.says(hello(peer.greeting().setReceived(2).setReceivedDigest(ofBoth))));
+    peer.says(hello(peer.greeting().setReceived(2).setReceivedDigest(ofBoth)));
     assertThat(node.pay("C", 1)).isEmpty();
   }
 

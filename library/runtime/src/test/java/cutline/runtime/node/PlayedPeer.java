@@ -14,6 +14,7 @@ import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
+import cutline.runtime.wire.KnownStart;
 import cutline.runtime.wire.Marker;
 import cutline.runtime.wire.Refusal;
 import cutline.runtime.wire.Report;
@@ -63,7 +64,7 @@ final class PlayedPeer implements Connection {
 
   /** Connects a peer to the engine for the first time, and completes the handshake. */
   static PlayedPeer connected(NodeUnderTest under, String name) {
-    if (under.isDialling(name)) {
+    if (under.isDialling(name) && under.name.compareTo(name) < 0) {
       PlayedPeer peer = accepts(under, name);
       return peer.says(peer.hello());
     }
@@ -120,6 +121,7 @@ final class PlayedPeer implements Connection {
         .setFrom(name)
         .setTo(under.name)
         .setIncarnation(1)
+        .setKnown(KnownStart.getDefaultInstance())
         .setNonce(name.hashCode());
   }
 

@@ -24,6 +24,7 @@ class RedialTest extends HandshakeFixture {
 
   @Test
   void delaysBetweenAttemptsGrowUpToALimit() {
+    PlayedPeer.connected(b, "A");
     long wait = Link.MIN_REDIAL_DELAY;
     for (int attempt = 0; attempt < 100; attempt++) {
       b.takeDial("C").failed(DialFailure.absent("connection refused"));
@@ -83,8 +84,18 @@ class RedialTest extends HandshakeFixture {
   void onlyOneOfTwoDials() {
     assertThat(b.isDialling("A")).isFalse();
     PlayedPeer.connected(b, "A").close();
-    b.step().after(Duration.ofMinutes(1));
+    b.step().after(Duration.ofSeconds(1));
     assertThat(b.isDialling("A")).isFalse();
+    assertThat(b.isDialling("C")).isTrue();
+  }
+
+  @Test
+  void aQuestionFromAPeerThatWasDownEndsTheDelay() {
+    b.takeDial("C").failed(DialFailure.absent("connection refused"));
+    b.step();
+    assertThat(b.isDialling("C")).isFalse();
+    PlayedPeer c = PlayedPeer.dials(b, "C");
+    c.says(PlayedPeer.hello(c.greeting().setQuestion(true)));
     assertThat(b.isDialling("C")).isTrue();
   }
 

@@ -115,7 +115,7 @@ class RestoreCoordinatorTest extends RestoreScene {
     earlier.says(helloOf(earlier, 1, ATTEMPT));
     assertThat(earlier.isClosed()).isTrue();
     assertThat(later.told.warnings.getLast())
-        .contains("a later incarnation of B is known (number 2; this is number 1)");
+        .contains("another incarnation of B is known, and this one isn't later");
   }
 
   @Test

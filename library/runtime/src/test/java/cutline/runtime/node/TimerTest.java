@@ -65,7 +65,7 @@ class TimerTest {
         };
     Engine<String, String> started =
         new Engine<>(config, diary, diary, store, (_, _) -> {}, listener, 0);
-    started.trustState(true);
+    started.assumeVouchedFor();
     return started;
   }
 

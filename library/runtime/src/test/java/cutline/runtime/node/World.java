@@ -253,6 +253,9 @@ final class World {
     try {
       Engine<State, Coins> engine =
           new Engine<>(config, host.purse, codec, host.store, transport(name), host.told, now);
+      if (host.incarnations == 1) {
+        engine.assumeVouchedFor(); // So that the first steps of a test already carry messages.
+      }
       host.engine = engine;
       network.listen(name, Endpoint.of(engine));
     } catch (FragileStore.Crash e) {
@@ -438,7 +441,9 @@ final class World {
     assertThat(saved.getEpoch()).isEqualTo(host.epoch);
     assertThat(saved.getEpochAttempt()).isEqualTo(known.getEpochAttempt());
     assertThat(saved.getRestored()).isEqualTo(known.getRestored());
-    assertThat(host.store.count("replay")).isZero();
+    // After a start, the messages wait until the peers have vouched. The audit checks them later.
+    boolean areWaiting = host.incarnations > 1 && host.store.count("replay") > 0;
+    assertThat(areWaiting || host.store.count("replay") == 0).isTrue();
     SnapshotResult<State, Coins> snapshot = restored(host.epoch);
     Purse expected =
         new Purse(0, Purse.Habit.KEEP, from -> order(from, host.name) == ChannelOrder.FIFO);
@@ -446,7 +451,7 @@ final class World {
     snapshot
         .channels()
         .forEach((channel, messages) -> {
-          if (channel.to().equals(host.name)) {
+          if (channel.to().equals(host.name) && !areWaiting) {
             messages.forEach(message -> expected.deliver(channel.from(), message, NO_SENDER));
           }
         });

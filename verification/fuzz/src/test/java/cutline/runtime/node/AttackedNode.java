@@ -55,7 +55,7 @@ final class AttackedNode implements NodeListener<BranchState, Transfer>, Connect
         NodeConfig.of(SYSTEM, "B", Topology.complete(NAMES, ChannelOrder.FIFO), () -> 7);
     engine =
         new Engine<>(config, branch, new BankCodec(bank.total()), store, (_, _) -> {}, this, now);
-    engine.trustState(true);
+    engine.assumeVouchedFor();
     endpoint = Endpoint.of(engine);
     step();
   }

@@ -1,0 +1,103 @@
+package cutline.api;
+
+import cutline.api.internal.Origin;
+import cutline.core.ChannelOrder;
+import cutline.core.Topology;
+import cutline.runtime.Network;
+import cutline.runtime.NodeConfig;
+import cutline.runtime.Store;
+import cutline.runtime.node.Endpoint;
+import cutline.runtime.node.StoredProcess;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts a node on a store that is already locked. It listens, loads, and claims the store last, so
+ * that a start that fails deposes nobody.
+ *
+ * @param snapshot the saved snapshot that a new store starts from, if any
+ */
+record NodeStart<S, M, A extends Application<S, M>>(
+    String system,
+    String name,
+    A application,
+    Codec<S, M> codec,
+    Map<String, List<InetSocketAddress>> peers,
+    InetSocketAddress address,
+    @Nullable Path snapshot) {
+
+  /** Returns the running node, or closes the store. {@code storeName} is for errors. */
+  Node<S, M, A> run(Network network, Store store, String storeName) throws IOException {
+    try {
+      return start(network, store);
+    } catch (Store.StoreException e) {
+      store.close();
+      throw new IOException("%s can't use %s: %s".formatted(name, storeName, e.getMessage()), e);
+    } catch (Throwable e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  private Node<S, M, A> start(Network network, Store store)
+      throws IOException, Store.StoreException {
+    List<InetSocketAddress> rivals = findRivals(network, store);
+    Endpoint endpoint = Endpoint.forPeers();
+    network.listen(
+        address,
+        connection -> {
+          if (Node.waitsForDatabase(store)) {
+            connection.close(); // Otherwise, the peer would wait for a hello.
+          }
+          return endpoint.accepted(connection);
+        });
+    SortedSet<String> names = new TreeSet<>(peers.keySet());
+    names.add(name);
+    Topology topology = Topology.complete(names, ChannelOrder.FIFO);
+    NodeConfig config = NodeConfig.of(fillIfNew(store, names), name, topology);
+    Map<String, List<InetSocketAddress>> others = new TreeMap<>(peers);
+    others.put(name, rivals);
+    PeerAddresses transport = new PeerAddresses(network, others);
+    return new Node<>(
+        config, application, codec, store, network, transport, endpoint, !rivals.isEmpty());
+  }
+
+  /**
+   * Returns the node's addresses at which another process is running, if the store is new. The
+   * peers alone aren't enough here: if the standby nodes of all of them have the same wrong schema,
+   * they vouch for each other. A rival that was the owner of this same store soon stops by itself.
+   */
+  private List<InetSocketAddress> findRivals(Network network, Store store)
+      throws Store.StoreException {
+    List<InetSocketAddress> own = peers.getOrDefault(name, List.of());
+    if (own.size() < 2 || store.isInPlace() || !StoredProcess.knownPeers(store).isEmpty()) {
+      return List.of();
+    }
+    List<InetSocketAddress> rivals = PeerAddresses.listening(network, name, own);
+    for (InetSocketAddress rival : rivals) {
+      Node.LOG.log(
+          Level.WARNING,
+          "this process has a new store, but %s is already running at %s:%d. Unless that process stops soon, check the database and the schema"
+              .formatted(name, rival.getHostString(), rival.getPort()));
+    }
+    return rivals;
+  }
+
+  /** Fills a new store from the snapshot, if there is one. Returns the system's full name. */
+  private String fillIfNew(Store store, SortedSet<String> names)
+      throws IOException, Store.StoreException {
+    if (snapshot == null) {
+      return Origin.resume(store, system);
+    }
+    StoredProcess.reserve(store); // Reading the file may fail, or be interrupted.
+    return Origin.read(snapshot, codec, system, name, names).applyOnce(store);
+  }
+}

@@ -1,0 +1,167 @@
+package cutline.runtime.channel;
+
+import cutline.runtime.DialFailure;
+import cutline.runtime.Transport;
+import cutline.runtime.channel.Standing.Answer;
+import cutline.runtime.wire.Hello;
+import cutline.runtime.wire.Refusal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the peers what they know about this process's store, and answers their questions.
+ *
+ * <p>A <i>question</i> is a hello on a connection of its own. The peer answers at once with its
+ * hello, and the connection ends. Any process may ask any other, whichever of them dials for the
+ * channels. Answering commits nothing, so a process with the wrong store harms nobody by asking,
+ * and two processes that are both still asking can vouch for each other.
+ *
+ * <p>A running process keeps asking the peers that should dial it but don't, because they may be
+ * connected to another process with its name.
+ */
+public final class Questions implements Opening {
+
+  private final PeerSet peers;
+  private final Hellos hellos;
+  private final Trust trust;
+
+  public Questions(PeerSet peers, Hellos hellos, Trust trust) {
+    this.peers = peers;
+    this.hellos = hellos;
+    this.trust = trust;
+  }
+
+  /** Returns when there is a question to ask, or one to give up on. */
+  public long nextAction() {
+    long next = Long.MAX_VALUE;
+    for (Witness witness : trust.witnesses()) {
+      next = Math.min(next, Math.min(witness.link.greetingDeadline(), askAt(witness)));
+    }
+    return next;
+  }
+
+  private long askAt(Witness witness) {
+    boolean mayConnect = trust.standing().mayConnect();
+    if (trust.isRival(witness)) {
+      return mayConnect ? Long.MAX_VALUE : witness.link.dialAt();
+    }
+    Link link = peers.get(witness.name).link();
+    if (link.hasHello()) {
+      return Long.MAX_VALUE;
+    } else if (witness.hasStray() || (!mayConnect && !hasVouched(witness))) {
+      return witness.link.dialAt();
+    }
+    return mayConnect && link.dials() ? Long.MAX_VALUE : witness.refreshAt();
+  }
+
+  private boolean hasVouched(Witness witness) {
+    return witness.answer() == Answer.VOUCHED && peers.get(witness.name).outdatedReason() == null;
+  }
+
+  /** Gives up on overdue questions, and asks those that are due. */
+  public void ask(Transport transport, Mailbox mailbox, long now) {
+    for (Witness witness : trust.witnesses()) {
+      witness.link.requireGreeting(now);
+      if (askAt(witness) <= now) {
+        witness.link.dialling();
+        transport.dial(witness.name, Session.dialer(mailbox, witness.name, true));
+      }
+    }
+  }
+
+  @Override
+  public void connected(Session session, String peer, long now) {
+    trust.witness(peer).asked(session, now);
+    hellos.send(session, hellos.to(peer).setQuestion(true));
+  }
+
+  @Override
+  public void dialFailed(String name, DialFailure failure, long now) {
+    Witness witness = trust.witness(name);
+    witness.link.dialFailed(now);
+    Peer peer = listen(witness, Answer.ABSENT, now);
+    if (peer != null) {
+      witness.heard(Answer.ABSENT, "can't be reached", now);
+      hellos.reportUnreachable(peer, failure);
+    }
+  }
+
+  /**
+   * Returns the peer that a question's outcome is about; {@code null} if a handshake has overtaken
+   * the question. About a rival, it only matters whether it is there, which this method notes.
+   */
+  private @Nullable Peer listen(Witness witness, Answer ifRival, long now) {
+    if (trust.isRival(witness)) {
+      witness.heard(ifRival, "", now);
+      return null;
+    }
+    Peer peer = peers.get(witness.name);
+    return peer.link().hasHello() ? null : peer;
+  }
+
+  /** Ends the question on this connection. Returns its peer as {@link #listen} does. */
+  private @Nullable Peer end(Session session, Answer ifRival, long now) {
+    String name = session.dialled();
+    return name != null && trust.witness(name).endQuestion(session)
+        ? listen(trust.witness(name), ifRival, now)
+        : null;
+  }
+
+  @Override
+  public void greeted(Session session, Hello hello, long now) {
+    if (session.dialled() == null) {
+      answer(session, hello, now);
+      return;
+    }
+    Peer peer = end(session, Answer.REFUSED, now);
+    if (peer == null) {
+      return;
+    }
+    Witness witness = trust.witness(peer.name());
+    if (hellos.admit(session, hello, now) == null) {
+      witness.heard(Answer.REFUSED, "another process has its address", now);
+      return;
+    }
+    switch (hellos.judge(peer, hello)) {
+      case HelloVerdict.Outdated(String reason) -> trust.objected(peer, reason, now);
+      case HelloVerdict unused when hello.getOccupied() -> witness.heard(Answer.OCCUPIED, "", now);
+      case HelloVerdict.OtherEpoch() -> witness.heard(Answer.ABSENT, "in another epoch", now);
+      case HelloVerdict.Refused unused -> witness.heard(Answer.ABSENT, "outdated itself", now);
+      case HelloVerdict.Welcome unused -> trust.vouched(peer, hello, now);
+    }
+  }
+
+  /** The question's own hello isn't judged, because the store behind it is still unproven. */
+  private void answer(Session session, Hello question, long now) {
+    Peer peer = hellos.admit(session, question, now);
+    if (peer != null) {
+      hellos.learnEpoch(question);
+      boolean isOccupied = peer.isConnected() && peer.isOtherThan(question);
+      hellos.sendLast(session, hellos.to(peer.name()).setOccupied(isOccupied));
+      peer.link().isReachableAgain();
+      trust.witness(peer.name()).link.isReachableAgain();
+    }
+  }
+
+  @Override
+  public void refused(Session session, Refusal refusal, long now) {
+    Peer peer = end(session, Answer.REFUSED, now);
+    if (peer != null) {
+      trust.refused(peer, refusal, now);
+      if (peer.link().dials()) { // Otherwise, the peer may just not expect a question.
+        hellos.reportRefusal(session, peer, refusal);
+      }
+    }
+  }
+
+  @Override
+  public void closed(Session session, long now) {
+    Peer peer = end(session, Answer.ABSENT, now);
+    if (peer != null) {
+      trust.witness(peer.name()).heard(Answer.ABSENT, "doesn't answer", now);
+    }
+    String name = session.dialled();
+    if (name != null) {
+      trust.witness(name).link.closed(session, true, now);
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package cutline.runtime.channel;
+
+import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
+import cutline.runtime.saved.SavedStart;
+import cutline.runtime.saved.SavedStarts;
+import cutline.runtime.wire.KnownStart;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * For each peer, the last incarnation on this store that has gone through a handshake with it.
+ *
+ * <p><b>A store must contain the start that its peer remembers.</b> A process commits this record
+ * before it lets the peer complete a handshake. So a peer that remembers a later incarnation, or
+ * another one with the same number, has met another store. Restarting an old copy doesn't help,
+ * because its records advance only with handshakes.
+ */
+public final class Starts {
+
+  private final BufferedStore store;
+  private final Incarnation current;
+  private final Map<String, Incarnation> lastMet = new TreeMap<>();
+
+  /** Loads the records. They must be committed together with {@link LocalProcess#save}. */
+  public Starts(BufferedStore store, Incarnation current, PeerSet peers)
+      throws Store.StoreException {
+    this.store = store;
+    this.current = current;
+    // Without a record, a peer may remember any earlier incarnation.
+    peers.forEach(peer -> lastMet.put(peer.name(), current));
+    store.read(
+        StoreKey.STARTS.key(),
+        SavedStarts.parser(),
+        (key, saved) -> {
+          if (saved.getIncarnation() == current.counter() - 1) {
+            for (SavedStart start : saved.getStartsList()) {
+              lastMet.put(
+                  start.getPeer(), new Incarnation(start.getIncarnation(), start.getNonce()));
+            }
+          }
+        });
+    save();
+  }
+
+  Incarnation current() {
+    return current;
+  }
+
+  /** Returns whether an incarnation that a peer remembers has run on another store. */
+  boolean lacks(Peer peer, KnownStart known) {
+    Incarnation own = Objects.requireNonNull(lastMet.get(peer.name()));
+    return known.getIncarnation() > own.counter()
+        || (known.getIncarnation() == own.counter() && known.getNonce() != own.nonce());
+  }
+
+  void meet(Peer peer) {
+    if (!current.equals(lastMet.put(peer.name(), current))) {
+      save();
+    }
+  }
+
+  private void save() {
+    SavedStarts.Builder saved = SavedStarts.newBuilder().setIncarnation(current.counter());
+    lastMet.forEach((peer, start) ->
+        saved.addStarts(
+            SavedStart.newBuilder()
+                .setPeer(peer)
+                .setIncarnation(start.counter())
+                .setNonce(start.nonce())));
+    store.put(StoreKey.STARTS.key(), saved.build());
+  }
+}

@@ -1,0 +1,208 @@
+package cutline.runtime.channel;
+
+import cutline.runtime.EngineRefusedException;
+import cutline.runtime.Store;
+import cutline.runtime.Untrusted;
+import cutline.runtime.Warning;
+import cutline.runtime.channel.Standing.Answer;
+import cutline.runtime.channel.Standing.Evidence;
+import cutline.runtime.wire.Hello;
+import cutline.runtime.wire.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects what the peers say about this process's store, and keeps its {@link Standing}.
+ *
+ * <p>If a peer shows that the store isn't the newest, the process stores that as an
+ * <i>objection</i>, so a restart doesn't help, even if the peer is offline by then. The witness
+ * itself may be a process that should have been stopped long ago. So the objection stands only
+ * until the right peer vouches. Everything else is forgotten at a restart.
+ */
+public final class Trust {
+
+  /** How long a request waits for the peers, and a process before it warns, in nanoseconds. */
+  public static final long WAIT_TIMEOUT = Duration.ofSeconds(10).toNanos();
+
+  private final NodeContext<?, ?> context;
+  private final LocalProcess local;
+  private final PeerSet peers;
+
+  /** The peers by name. Under this process's own name, there may be a {@link #awaitRival rival}. */
+  private final Map<String, Witness> witnesses = new TreeMap<>();
+
+  private boolean isInPlace;
+  private boolean wasVouchedFor;
+  private Standing standing = Standing.CURRENT;
+
+  /** When to warn that the process is still waiting; {@code Long.MAX_VALUE} if it isn't. */
+  private long warnAt = Long.MAX_VALUE;
+
+  private String lastWarning = "";
+  private boolean hasWarnedOfObjection;
+
+  /** {@code earlier} is the object from before a restore; {@code null} after a start. */
+  public Trust(
+      NodeContext<?, ?> context,
+      LocalProcess local,
+      PeerSet peers,
+      @Nullable Trust earlier,
+      long now) {
+    this.context = context;
+    this.local = local;
+    this.peers = peers;
+    if (earlier == null) {
+      peers.forEach(peer -> witnesses.put(peer.name(), new Witness(peer.name(), now)));
+      isInPlace = context.store().isInPlace();
+    } else {
+      witnesses.putAll(earlier.witnesses);
+      isInPlace = earlier.isInPlace;
+      wasVouchedFor = earlier.wasVouchedFor;
+    }
+  }
+
+  /** Waits until no other process answers under this one's name, too. */
+  public void awaitRival(long now) {
+    witnesses.put(context.name(), new Witness(context.name(), now));
+  }
+
+  /** Skips the questions of a start, because the store can't have been lost or copied. */
+  public void assumeVouchedFor() {
+    wasVouchedFor = true;
+  }
+
+  public Standing standing() {
+    return standing;
+  }
+
+  /** Decides anew. Call this whenever the evidence may have changed. */
+  void review(long now) {
+    List<Evidence> evidence = new ArrayList<>();
+    for (Witness witness : witnesses.values()) {
+      if (!isRival(witness)) {
+        evidence.add(witness.evidence(peers.get(witness.name).outdatedReason()));
+      } else if (witness.answer() != Answer.ABSENT) {
+        String cause = "already running with another store: check the database and the schema";
+        evidence.add(new Evidence(witness.name, Answer.REFUSED, cause, true, false));
+      }
+    }
+    standing = Standing.of(isInPlace, wasVouchedFor, evidence);
+    wasVouchedFor |= standing.mayConnect();
+    warnAt = standing.isWaiting() ? Math.min(warnAt, now + WAIT_TIMEOUT) : Long.MAX_VALUE;
+  }
+
+  /** Makes the store's new place durable. Call this after each commit, before anything leaves. */
+  public void recordPlace() throws Store.StoreException {
+    if (!isInPlace && standing.mayConfirm()) {
+      context.store().recordPlace();
+      isInPlace = true;
+    }
+  }
+
+  Collection<Witness> witnesses() {
+    return witnesses.values();
+  }
+
+  Witness witness(String name) {
+    return Objects.requireNonNull(witnesses.get(name));
+  }
+
+  boolean isRival(Witness witness) {
+    return witness.name.equals(context.name());
+  }
+
+  /** Takes note of a hello that shows nothing wrong with either store. */
+  void vouched(Peer peer, Hello hello, long now) {
+    // Two processes that both have the wrong store mustn't clear each other. Nor may a peer whose
+    // hello doesn't say what it remembers, because it would accept an old copy sooner or later.
+    if (hello.hasKnown() && (!hello.getOutdated() || hello.getKnown().getIncarnation() > 0)) {
+      peers.setOutdatedReason(peer, null);
+    }
+    witness(peer.name())
+        .heard(hello.getOutdated() ? Answer.ABSENT : Answer.VOUCHED, "outdated itself", now);
+  }
+
+  void refused(Peer peer, Refusal refusal, long now) {
+    String reason = Untrusted.line(refusal.getReason());
+    Witness witness = witness(peer.name());
+    switch (refusal.getCode()) {
+      case FENCED, OUTDATED -> objected(peer, reason, now);
+      case CONNECTED -> witness.heard(Answer.OCCUPIED, reason, now);
+      default -> witness.heard(Answer.REFUSED, reason, now);
+    }
+    if (refusal.getOtherSystem()) {
+      sawStray(peer, now);
+    }
+  }
+
+  /** Takes note of a process of another system that has this peer's name. */
+  void sawStray(Peer peer, long now) {
+    if (!peer.isConnected()) {
+      witness(peer.name()).sawStray(now);
+    }
+  }
+
+  void objected(Peer peer, String reason, long now) {
+    if (!hasWarnedOfObjection || peers.outdatedReason() == null) {
+      hasWarnedOfObjection = true;
+      context.warn(
+          wasStoreEmpty()
+              ? new Warning(
+                  Warning.Kind.LOST_STATE,
+                  "%s was started with an empty store, but %s knows it from before. Start it with its earlier store"
+                      .formatted(context.name(), peer.name()))
+              : new Warning(
+                  Warning.Kind.OUTDATED_STATE,
+                  "%s was started from an old copy of its state and has closed all connections: %s. Put back the newest copy"
+                      .formatted(context.name(), reason)));
+    }
+    witness(peer.name()).heard(Answer.OBJECTED, reason, now);
+    peers.setOutdatedReason(peer, reason);
+    peers.forEach(peers::disconnect);
+  }
+
+  /** A store that has never known a peer still counts as empty at the next start. */
+  private boolean wasStoreEmpty() {
+    return local.epoch() == 0 && peers.list().stream().allMatch(peer -> peer.incarnation() == null);
+  }
+
+  /** Throws an {@link EngineRefusedException} unless the process may confirm a request. */
+  public void requireCurrent() {
+    peers.requireUpToDate();
+    if (!standing.mayConfirm()) {
+      throw new EngineRefusedException(EngineRefusedException.Kind.PEER_OFFLINE, whyWaiting());
+    }
+  }
+
+  private String whyWaiting() {
+    String sentence = context.name() + " is waiting for " + standing.reason();
+    return isInPlace || standing.awaited().contains(context.name())
+        ? sentence
+        : sentence
+            + ". Its store is new or has moved, so it must meet every peer once: start them, or"
+            + " check the store's location. If a peer is gone for good, and this is the newest"
+            + " store: %s, and restart".formatted(context.store().howToTrust());
+  }
+
+  public long nextAction() {
+    return warnAt;
+  }
+
+  /** Warns of a long wait, and again whenever its reason has changed. */
+  public void at(long now) {
+    if (warnAt <= now) {
+      warnAt = now + WAIT_TIMEOUT;
+      String sentence = whyWaiting();
+      if (!sentence.equals(lastWarning)) {
+        lastWarning = sentence;
+        context.warn(new Warning(Warning.Kind.WAITING, sentence));
+      }
+    }
+  }
+}

@@ -1,0 +1,334 @@
+package cutline.runtime.node;
+
+import static cutline.runtime.node.PlayedPeer.acknowledgement;
+import static cutline.runtime.node.PlayedPeer.hello;
+import static cutline.runtime.node.PlayedPeer.refusal;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import cutline.core.ChannelOrder;
+import cutline.runtime.DialFailure;
+import cutline.runtime.StoreKey;
+import cutline.runtime.wire.ChannelState;
+import cutline.runtime.wire.ProcessPart;
+import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Trust;
+import cutline.runtime.wire.Frame;
+import cutline.runtime.wire.Hello;
+import cutline.runtime.wire.KnownStart;
+import cutline.runtime.wire.Refusal;
+import cutline.runtime.wire.Refusal.Code;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** B starts, and asks its peers: A, which dials B for the channels, and C, which B dials. */
+class VouchingTest {
+
+  private FragileStore store = new FragileStore();
+  private long nonce = 1;
+  private NodeUnderTest b = NodeUnderTest.asking("B", store, nonce);
+
+  private void start(FragileStore next) {
+    store = next;
+    b = NodeUnderTest.asking("B", store, ++nonce);
+  }
+
+  private void isDown(String peer) {
+    b.takeDial(peer).failed(DialFailure.absent("connection refused"));
+    b.step();
+  }
+
+  private void answers(String peer, UnaryOperator<Hello.Builder> change) {
+    PlayedPeer asked = PlayedPeer.accepts(b, peer);
+    assertThat(asked.helloHeard().orElseThrow().getQuestion()).isTrue();
+    asked.says(hello(change.apply(asked.greeting())));
+    assertThat(asked.isClosed()).isTrue();
+    b.step();
+  }
+
+  private void vouches(String peer) {
+    answers(peer, hello -> hello);
+  }
+
+  private void meetAll() {
+    vouches("A");
+    vouches("C");
+    PlayedPeer.connected(b, "A");
+    PlayedPeer.connected(b, "C");
+  }
+
+  private static UnaryOperator<Hello.Builder> remembering(long incarnation, long nonce) {
+    return hello ->
+        hello.setKnown(KnownStart.newBuilder().setIncarnation(incarnation).setNonce(nonce));
+  }
+
+  private static String other(String peer) {
+    return peer.equals("A") ? "C" : "A";
+  }
+
+  private NodeUnderTest soon() {
+    return b.step().after(Link.MAX_REDIAL_DELAY);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"A", "C"})
+  void aStoreInItsPlaceSkipsAPeerThatIsDown(String peer) {
+    CompletableFuture<String> request = b.beginRequest();
+    vouches(other(peer));
+    assertThat(request).isNotDone();
+    isDown(peer);
+    assertThat(request).isCompletedWithValue("confirmed");
+  }
+
+  @Test
+  void aStoreInItsPlaceSkipsAFrozenPeerAndOneThatHasLostItsOwnStore() {
+    meetAll();
+    start(store);
+    answers("A", hello -> hello.setNonce(77));
+    PlayedPeer.accepts(b, "C");
+    assertThat(b.after(Link.HELLO_TIMEOUT - 1).request()).isEqualTo("waiting");
+    assertThat(b.after(1).request()).isEqualTo("confirmed");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NOT_READY", "WRONG_IDENTITY", "LOG_MISMATCH", "CONNECTED"})
+  void aPeerThatRefusesIsRunningAndIsNotSkipped(Code code) {
+    vouches("C");
+    PlayedPeer.accepts(b, "A").says(refusal(code, "no"));
+    assertThat(soon().request()).isEqualTo("waiting");
+    isDown("A");
+    assertThat(b.request()).isEqualTo("confirmed");
+  }
+
+  @Test
+  void aPeerThatKnowsNoQuestionsVouchesWithItsOrdinaryHello() {
+    start(store.moved());
+    PlayedPeer.accepts(b, "A").says(refusal(Code.WRONG_IDENTITY, "A connects to B"));
+    answers("C", Hello.Builder::clearKnown);
+    PlayedPeer a = PlayedPeer.dials(b, "A");
+    a.says(hello(a.greeting().clearKnown())).says(acknowledgement(0));
+    PlayedPeer c = PlayedPeer.accepts(b, "C");
+    c.says(hello(c.greeting().clearKnown()));
+    assertThat(b.request()).isEqualTo("confirmed");
+    assertThat(b.told.warnings).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"A", "C"})
+  void aMovedStoreMustMeetEveryPeerOnce(String peer) {
+    start(store.moved());
+    CompletableFuture<String> request = b.beginRequest();
+    vouches(other(peer));
+    isDown(peer);
+    b.after(Trust.WAIT_TIMEOUT - 1);
+    assertThat(request).isNotDone();
+    b.after(1);
+    assertThat(request.getNow("waiting"))
+        .startsWith("PEER_OFFLINE: B is waiting for %s (can't be reached).".formatted(peer))
+        .endsWith("say so, and restart");
+    assertThat(b.told.warnings.getLast()).startsWith("B is waiting for " + peer);
+
+    vouches(other(peer));
+    vouches(peer);
+    PlayedPeer.connected(b, other(peer));
+    assertThat(b.request()).isEqualTo("waiting");
+    assertThat(store.isInPlace()).isFalse();
+    PlayedPeer.connected(b, peer);
+    assertThat(b.request()).isEqualTo("confirmed");
+    assertThat(store.isInPlace()).isTrue();
+  }
+
+  @Test
+  void noHandshakeIsAnsweredBeforeAllHaveVouched() {
+    PlayedPeer a = PlayedPeer.dials(b, "A");
+    a.says(a.hello());
+    assertThat(a.heard()).isEmpty();
+    vouches("C");
+    assertThat(a.helloHeard()).isPresent();
+  }
+
+  @Test
+  void requestsKeepTheirOrderAtTheGate() {
+    List<Integer> order = new ArrayList<>();
+    var _ = b.engine.request(_ -> order.add(1));
+    vouches("A");
+    PlayedPeer c = PlayedPeer.accepts(b, "C");
+    c.arrive(c.hello());
+    var _ = b.engine.request(_ -> order.add(2));
+    b.step();
+    assertThat(order).containsExactly(1, 2);
+  }
+
+  @Test
+  void aQuestionIsAnsweredAtOnceAndChangesNothing() {
+    int commits = store.commits();
+    PlayedPeer c = PlayedPeer.dials(b, "C");
+    c.says(hello(remembering(9, 9).apply(c.greeting()).setQuestion(true).setReceived(5)));
+    assertThat(c.heard()).extracting(Frame::getKindCase).containsExactly(Frame.KindCase.HELLO);
+    assertThat(c.isClosed()).isTrue();
+    assertThat(store.commits()).isEqualTo(commits);
+  }
+
+  @Test
+  void anAnswerSaysWhatThePeerRemembersAndWhetherThatProcessIsConnected() {
+    meetAll();
+    PlayedPeer second = PlayedPeer.dials(b, "C");
+    second.says(hello(second.greeting().setNonce(9).setQuestion(true)));
+    Hello answer = second.helloHeard().orElseThrow();
+    assertThat(answer.getKnown().getNonce()).isEqualTo("C".hashCode());
+    assertThat(answer.getOccupied()).isTrue();
+    assertThat(b.access().isConnected("C")).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"A", "C"})
+  void aSecondProcessWaitsWhileTheFirstIsConnected(String peer) {
+    vouches(other(peer));
+    answers(peer, hello -> hello.setOccupied(true));
+    assertThat(soon().request()).isEqualTo("waiting");
+    vouches(peer);
+    assertThat(b.request()).isEqualTo("confirmed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"A", "C"})
+  void noRestartGetsAnOldCopyIn(String witness) {
+    meetAll();
+    FragileStore copy = store.copy();
+    start(store);
+    meetAll();
+    for (int start = 0; start < 4; start++) {
+      start(copy);
+      vouches(other(witness));
+      if (start % 2 == 0) {
+        answers(witness, remembering(2, 2));
+      } else {
+        isDown(witness);
+      }
+      assertThat(b.request())
+          .startsWith("OUTDATED_STATE")
+          .contains(witness + " remembers a start of B that isn't in this store");
+    }
+  }
+
+  @Test
+  void aPeerMayRememberAnyStartThatItHasMetOnThisStore() {
+    meetAll();
+    start(store); // Meets nobody.
+    start(store);
+    vouches("A");
+    vouches("C");
+    PlayedPeer.connected(b, "C");
+    start(store);
+    answers("A", remembering(1, 1));
+    answers("C", remembering(3, 3));
+    assertThat(b.request()).isEqualTo("confirmed");
+  }
+
+  @Test
+  void onlyAPeerWithACleanRecordWithdrawsAnObjection() {
+    vouches("A");
+    answers("C", remembering(1, 77));
+    soon();
+    answers("C", hello -> hello.setOutdated(true));
+    soon();
+    answers("C", Hello.Builder::clearKnown);
+    assertThat(soon().request()).startsWith("OUTDATED_STATE");
+    vouches("C");
+    assertThat(b.request()).isEqualTo("confirmed");
+  }
+
+  @Test
+  void aRunningProcessFindsOutThatItWasLeftBehind() {
+    vouches("A");
+    vouches("C");
+    PlayedPeer.connected(b, "C");
+    PlayedPeer.connected(b, "A").close();
+    b.step().after(Duration.ofSeconds(5));
+    answers("A", remembering(2, 77));
+    assertThat(b.request()).startsWith("OUTDATED_STATE");
+  }
+
+  @Test
+  void aStrayProcessClosesTheGateOnlyWhileItIsThere() {
+    vouches("C");
+    isDown("A");
+    for (int round = 0; round < 8; round++) {
+      strayDials("A");
+      soon();
+      isDown("A"); // It runs at another address.
+      assertThat(b.request()).isEqualTo("waiting");
+    }
+    b.after(Duration.ofSeconds(1));
+    isDown("A");
+    assertThat(b.request()).isEqualTo("confirmed");
+  }
+
+  @Test
+  void aStrayProcessAtAPeersAddressClosesTheGateToo() {
+    vouches("A");
+    vouches("C");
+    Refusal.Builder refusal = Refusal.newBuilder().setCode(Code.WRONG_IDENTITY);
+    PlayedPeer.accepts(b, "C").says(Frame.newBuilder().setRefusal(refusal).build());
+    assertThat(b.request()).as("another name at this address").isEqualTo("confirmed");
+    soon();
+    PlayedPeer.accepts(b, "C")
+        .says(Frame.newBuilder().setRefusal(refusal.setOtherSystem(true)).build());
+    assertThat(b.request()).isEqualTo("waiting");
+  }
+
+  @Test
+  void theRightPeerOutweighsAStrayProcess() {
+    vouches("A");
+    vouches("C");
+    strayDials("A");
+    assertThat(b.request()).isEqualTo("waiting");
+    PlayedPeer.connected(b, "A");
+    strayDials("A");
+    assertThat(b.request()).isEqualTo("confirmed");
+  }
+
+  private void strayDials(String name) {
+    PlayedPeer stray = PlayedPeer.dials(b, name);
+    stray.says(hello(stray.greeting().setSystem("other").setQuestion(true)));
+  }
+
+  @Test
+  void aRivalHoldsTheProcessUpUntilItHasStopped() {
+    b.engine.awaitRival();
+    vouches("A");
+    vouches("C");
+    PlayedPeer.accepts(b, "B").says(refusal(Code.WRONG_IDENTITY, "B is not a peer of B"));
+    assertThat(soon().request()).isEqualTo("waiting");
+    assertThat(b.isDialling("C")).isFalse();
+    isDown("B");
+    assertThat(b.request()).isEqualTo("confirmed");
+  }
+
+  @Test
+  void aStoredMessageWaitsUntilThePeersHaveVouched() throws Exception {
+    FragileStore filled = new FragileStore();
+    var channel =
+        ChannelState.newBuilder()
+            .setFrom("A")
+            .addMessages(PlayedPeer.coins(1, 1, 5).getEntry().getMessage());
+    var part = ProcessPart.newBuilder().setProcess("B");
+    part.getLocalBuilder()
+        .setState(ByteString.copyFrom(store.get(StoreKey.STATE.key())))
+        .addChannels(channel);
+    StoredProcess.create(filled, "bank", ChannelOrder.FIFO, part.build());
+    start(filled.moved());
+    vouches("A");
+    assertThat(b.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE);
+    assertThat(b.engine.nextStep()).isGreaterThan(b.now);
+    vouches("C");
+    assertThat(b.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE + 5);
+  }
+}
