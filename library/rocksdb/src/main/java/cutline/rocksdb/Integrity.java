@@ -4,13 +4,18 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.rocksdb.WriteAheadLog.End;
 import cutline.runtime.Store.StoreException;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,6 +49,9 @@ final class Integrity {
   private final List<Path> logs = new ArrayList<>();
   private boolean wasCreated;
 
+  /** The files whose last record is incomplete. */
+  private final Map<Path, WriteAheadLog> torn = new LinkedHashMap<>();
+
   private Integrity(Path directory) throws IOException {
     this.directory = directory;
     try (Stream<Path> files = Files.list(directory)) {
@@ -59,14 +67,39 @@ final class Integrity {
     logs.sort(Comparator.comparingLong(WriteAheadLogs::number));
   }
 
-  /** Removes an incomplete last record from the log. Throws an exception for any other damage. */
-  static void check(Path directory, Consumer<String> report) throws IOException, StoreException {
-    Integrity integrity = new Integrity(directory);
-    Path current = directory.resolve("CURRENT");
+  /**
+   * Removes incomplete last records that were never confirmed. Throws an exception for any other
+   * damage, except for a loss at the log's end that an operator has accepted.
+   */
+  static void check(StoreDirectory directory, Place place, Consumer<String> report)
+      throws IOException, StoreException {
+    Integrity integrity = new Integrity(directory.path());
+    long confirmed = directory.end().read();
+    Path current = directory.path().resolve("CURRENT");
     if (Files.exists(current)) {
-      WriteAheadLogs.check(integrity.logs, integrity.checkManifest(current), report);
-    } else if (integrity.wasCreated) {
+      Manifest manifest = integrity.checkManifest(current, confirmed);
+      WriteAheadLogs logs = new WriteAheadLogs(integrity.logs, manifest);
+      Optional<String> loss = logs.loss(confirmed);
+      if (loss.isPresent()) {
+        place.requireLossAccepted(loss.get());
+      }
+      integrity.torn.putAll(logs.torn());
+      integrity.cutTornFiles(report);
+    } else if (integrity.wasCreated || confirmed > 0) {
       throw DiskErrors.damaged(current + " is missing");
+    }
+  }
+
+  private void cutTornFiles(Consumer<String> report) throws IOException {
+    for (var each : torn.entrySet()) {
+      WriteAheadLog read = each.getValue();
+      try (FileChannel channel = FileChannel.open(each.getKey(), StandardOpenOption.WRITE)) {
+        channel.truncate(read.intact());
+        channel.force(true);
+      }
+      report.accept(
+          "%s: removed an incomplete end (%d bytes at offset %d)"
+              .formatted(each.getKey(), read.size() - read.intact(), read.intact()));
     }
   }
 
@@ -80,7 +113,7 @@ final class Integrity {
         .getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  private Manifest checkManifest(Path current) throws IOException, StoreException {
+  private Manifest checkManifest(Path current, long confirmed) throws IOException, StoreException {
     String line = new String(Files.readAllBytes(current), StandardCharsets.ISO_8859_1);
     Matcher named = CURRENT.matcher(line);
     if (!named.matches()) {
@@ -90,7 +123,7 @@ final class Integrity {
     if (!Files.exists(manifest)) {
       throw DiskErrors.damaged(manifest + " is missing");
     }
-    if (logs.isEmpty() && !named.group(1).equals(FIRST_MANIFEST)) {
+    if (logs.isEmpty() && (confirmed > 0 || !named.group(1).equals(FIRST_MANIFEST))) {
       throw DiskErrors.damaged("the log in " + directory + " is missing");
     }
     Manifest parsed = new Manifest();
@@ -100,10 +133,14 @@ final class Integrity {
     } catch (InvalidProtocolBufferException e) {
       throw DiskErrors.damaged(manifest + " is not a manifest");
     }
-    // A damaged record may name the newest tables. RocksDB would ignore the record and delete those
-    // tables.
-    if (read.end() == End.TORN || read.end() == End.CORRUPT) {
-      throw DiskErrors.damaged(manifest + " is corrupt at offset " + read.damage());
+    if (read.end() == End.CORRUPT) {
+      throw DiskErrors.damaged(read.corruption(manifest));
+    }
+    // RocksDB deletes old files only after it has synced the record that replaces them. So if an
+    // append was interrupted, they are all there. If not, the logs have a gap or a table is
+    // missing.
+    if (read.end() == End.TORN) {
+      torn.put(manifest, read);
     }
     if (!Arrays.equals(parsed.identity(), identity(directory))) {
       throw DiskErrors.damaged(manifest + " is from another directory");

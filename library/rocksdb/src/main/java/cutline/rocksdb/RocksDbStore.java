@@ -5,6 +5,7 @@ import cutline.runtime.Store;
 import cutline.runtime.Utf8Keys;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -26,7 +27,11 @@ import org.rocksdb.WriteOptions;
  */
 public final class RocksDbStore implements Store {
 
+  /** No scan reaches this key, because UTF-8 has no such byte. */
+  private static final byte[] PLACE = {(byte) 0xFF};
+
   private final StoreDirectory directory;
+  private final Place place;
   private final RocksDbSettings settings;
   private final WriteOptions synced = new WriteOptions().setSync(true);
   private final RocksDB database;
@@ -36,15 +41,22 @@ public final class RocksDbStore implements Store {
 
   private @Nullable String stopped;
 
+  private boolean isInPlace;
   private boolean closed;
   private int scans;
 
+  private interface Changes {
+    void addTo(WriteBatch writes) throws RocksDBException;
+  }
+
   private RocksDbStore(
-      StoreDirectory directory, RocksDbSettings settings, RocksDB database, byte[] identity) {
+      StoreDirectory directory, Place place, RocksDbSettings settings, RocksDB database)
+      throws IOException, StoreException {
     this.directory = directory;
+    this.place = place;
     this.settings = settings;
     this.database = database;
-    this.identity = identity;
+    this.identity = Integrity.identity(directory.path());
   }
 
   /** Starts loading RocksDB in the background, so that the first {@link #open} is quicker. */
@@ -76,10 +88,15 @@ public final class RocksDbStore implements Store {
     NativeLibrary.load();
     try {
       StoreDirectory claimed = StoreDirectory.claim(directory, report);
+      @Nullable RocksDbStore store = null;
       try {
-        Integrity.check(directory, report);
-        return open(claimed, changes);
+        store = recover(claimed, new Place(directory), report, changes);
+        store.findPlace(report);
+        return store;
       } catch (Throwable e) {
+        if (store != null) {
+          store.closeDatabase();
+        }
         claimed.close();
         throw e;
       }
@@ -88,8 +105,10 @@ public final class RocksDbStore implements Store {
     }
   }
 
-  private static RocksDbStore open(StoreDirectory directory, Consumer<Options> changes)
+  private static RocksDbStore recover(
+      StoreDirectory directory, Place place, Consumer<String> report, Consumer<Options> changes)
       throws IOException, RocksDBException, StoreException {
+    Integrity.check(directory, place, report);
     RocksDbSettings settings = new RocksDbSettings();
     changes.accept(settings.options());
     @Nullable RocksDB database = null;
@@ -97,8 +116,7 @@ public final class RocksDbStore implements Store {
       database = RocksDB.open(settings.options(), directory.path().toString());
       // Check every block now, so that any damage is found before the store is used.
       database.verifyChecksum();
-      RocksDbStore store =
-          new RocksDbStore(directory, settings, database, Integrity.identity(directory.path()));
+      RocksDbStore store = new RocksDbStore(directory, place, settings, database);
       store.beginLog();
       return store;
     } catch (Throwable e) {
@@ -114,35 +132,67 @@ public final class RocksDbStore implements Store {
    * Writes an empty commit, so that every log records its first sequence number. A gap between this
    * number and the manifest's last number shows that the manifest is outdated.
    */
-  private void beginLog() throws RocksDBException {
-    try (WriteBatch nothing = new WriteBatch()) {
-      nothing.putLogData(identity);
-      database.write(synced, nothing);
+  private void beginLog() throws IOException, StoreException {
+    write(nothing -> {});
+    directory.end().sync(); // After an accepted loss, the mark has moved back.
+  }
+
+  private void findPlace(Consumer<String> report)
+      throws IOException, RocksDBException, StoreException {
+    byte[] recorded = database.get(PLACE);
+    isInPlace = place.isInPlace(recorded, database.getLatestSequenceNumber() > 0, report);
+    if (!Arrays.equals(recorded, place.record(isInPlace))) {
+      write(writes -> writes.put(PLACE, place.record(isInPlace)));
     }
+    place.deleteOperatorFiles();
+  }
+
+  @Override
+  public boolean isInPlace() {
+    return isInPlace;
+  }
+
+  @Override
+  public synchronized void recordPlace() throws StoreException {
+    requireUsable();
+    write(writes -> writes.put(PLACE, place.record(true)));
+  }
+
+  @Override
+  public String howToTrust() {
+    return place.howToTrust();
   }
 
   @Override
   public synchronized void commit(Batch batch) throws StoreException {
     requireUsable();
-    if (batch.isEmpty()) {
-      return;
+    if (!batch.isEmpty()) {
+      write(writes -> add(batch, writes));
     }
+  }
+
+  private static void add(Batch batch, WriteBatch writes) throws RocksDBException {
+    for (String prefix : batch.deletedPrefixes()) {
+      writes.deleteRange(Utf8Keys.bytes(prefix), Utf8Keys.upperBound(prefix));
+    }
+    for (Map.Entry<String, byte @Nullable []> change : batch.changes().entrySet()) {
+      byte[] value = change.getValue();
+      if (value == null) {
+        writes.delete(Utf8Keys.bytes(change.getKey()));
+      } else {
+        writes.put(Utf8Keys.bytes(change.getKey()), value);
+      }
+    }
+  }
+
+  private void write(Changes changes) throws StoreException {
     try (WriteBatch writes = new WriteBatch()) {
       writes.putLogData(identity);
-      for (String prefix : batch.deletedPrefixes()) {
-        writes.deleteRange(Utf8Keys.bytes(prefix), Utf8Keys.upperBound(prefix));
-      }
-      for (Map.Entry<String, byte @Nullable []> change : batch.changes().entrySet()) {
-        byte[] value = change.getValue();
-        if (value == null) {
-          writes.delete(Utf8Keys.bytes(change.getKey()));
-        } else {
-          writes.put(Utf8Keys.bytes(change.getKey()), value);
-        }
-      }
+      changes.addTo(writes);
       database.setPerfLevel(PerfLevel.DISABLE); // Otherwise, this thread counts every comparison.
       database.write(synced, writes);
-    } catch (RocksDBException e) {
+      directory.end().write(database.getLatestSequenceNumber());
+    } catch (IOException | RocksDBException e) {
       // Don't allow a second attempt: it might seem to succeed, but the state on disk is unknown.
       StoreException failed = DiskErrors.with("cannot write to the store in " + directory, e);
       stopped = "the store in " + directory + " can no longer be used, because a commit failed";
@@ -176,8 +226,9 @@ public final class RocksDbStore implements Store {
   synchronized RocksDbStore reopen(Consumer<String> report) throws StoreException {
     closeDatabase();
     try {
-      Integrity.check(directory.path(), report);
-      return open(directory, unused -> {});
+      RocksDbStore next = recover(directory, place, report, unused -> {});
+      next.isInPlace = isInPlace;
+      return next;
     } catch (IOException | RocksDBException e) {
       throw DiskErrors.with("cannot open the store in " + directory, e);
     }

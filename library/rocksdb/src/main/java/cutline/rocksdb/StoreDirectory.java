@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 final class StoreDirectory implements AutoCloseable {
 
-  private static final String FORMAT = "CUTLINE";
+  static final String FORMAT = "CUTLINE";
   private static final String NEW_FORMAT = "CUTLINE.new";
   private static final String LOCK = "CUTLINE.lock";
   private static final int VERSION = 2;
@@ -46,11 +46,13 @@ final class StoreDirectory implements AutoCloseable {
   private final Path path;
   private final Path claim;
   private final FileChannel lock;
+  private final EndMark end;
 
-  private StoreDirectory(Path path, Path claim, FileChannel lock) {
+  private StoreDirectory(Path path, Path claim, FileChannel lock) throws IOException {
     this.path = path;
     this.claim = claim;
     this.lock = lock;
+    this.end = new EndMark(path);
   }
 
   static StoreDirectory claim(Path path, Consumer<String> report)
@@ -112,7 +114,10 @@ final class StoreDirectory implements AutoCloseable {
     }
     try (Stream<Path> files = Files.list(path)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        PrivateFiles.tryRestrict(file);
+        // The format file is no secret, and changing it would make the store look like a copy.
+        if (!file.endsWith(FORMAT)) {
+          PrivateFiles.tryRestrict(file);
+        }
       }
     }
     if (!isNew) {
@@ -197,10 +202,14 @@ final class StoreDirectory implements AutoCloseable {
     return path;
   }
 
+  EndMark end() {
+    return end;
+  }
+
   @Override
   public void close() {
-    try {
-      lock.close();
+    try (lock) {
+      end.close();
     } catch (IOException e) {
       // Ignore the error: the operating system releases the lock when this process ends.
     } finally {

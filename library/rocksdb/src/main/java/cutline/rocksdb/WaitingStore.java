@@ -26,8 +26,12 @@ public final class WaitingStore implements Store {
   private final Path directory;
   private final Consumer<String> report;
   private final CountDownLatch givenUp = new CountDownLatch(1);
-  private RocksDbStore store;
+  private volatile RocksDbStore store;
   private volatile @Nullable String waitReason;
+
+  private interface Write {
+    void to(RocksDbStore store) throws StoreException;
+  }
 
   /**
    * Opens a store, like {@link RocksDbStore#open}. {@code report} is also told when a wait starts
@@ -50,9 +54,28 @@ public final class WaitingStore implements Store {
   }
 
   @Override
-  public synchronized void commit(Batch batch) throws StoreException {
+  public boolean isInPlace() {
+    return store.isInPlace();
+  }
+
+  @Override
+  public void recordPlace() throws StoreException {
+    write(RocksDbStore::recordPlace);
+  }
+
+  @Override
+  public String howToTrust() {
+    return store.howToTrust();
+  }
+
+  @Override
+  public void commit(Batch batch) throws StoreException {
+    write(current -> current.commit(batch));
+  }
+
+  private synchronized void write(Write write) throws StoreException {
     try {
-      store.commit(batch);
+      write.to(store);
     } catch (StoreException e) {
       requireFull(e);
       String reason =
@@ -63,7 +86,7 @@ public final class WaitingStore implements Store {
       try {
         do {
           pause(e);
-        } while (directory.toFile().getUsableSpace() < MIN_FREE_BYTES || !repeat(batch));
+        } while (directory.toFile().getUsableSpace() < MIN_FREE_BYTES || !repeat(write));
       } finally {
         waitReason = null;
       }
@@ -71,10 +94,10 @@ public final class WaitingStore implements Store {
     }
   }
 
-  private boolean repeat(Batch batch) throws StoreException {
+  private boolean repeat(Write write) throws StoreException {
     try {
       store = store.reopen(report);
-      store.commit(batch);
+      write.to(store);
       return true;
     } catch (StoreException e) {
       requireFull(e);

@@ -86,6 +86,10 @@ record WriteAheadLog(long intact, long damage, long size, End end) {
     return new WriteAheadLog(intact, position, bytes.length, end(bytes, position, inRecord));
   }
 
+  String corruption(Path file) {
+    return file + " is corrupt at offset " + damage;
+  }
+
   private static End end(byte[] bytes, int damage, boolean inRecord) {
     if (damage == bytes.length) {
       return inRecord ? End.TORN : End.CLEAN;

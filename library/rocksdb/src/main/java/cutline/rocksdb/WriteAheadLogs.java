@@ -1,19 +1,16 @@
 package cutline.rocksdb;
 
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import com.google.protobuf.CodedInputStream;
 import cutline.rocksdb.WriteAheadLog.End;
 import cutline.runtime.Store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +22,7 @@ final class WriteAheadLogs {
 
   private static final byte NOTE = 3;
 
+  private final List<Path> logs;
   private final Manifest manifest;
   private final Map<Path, WriteAheadLog> torn = new LinkedHashMap<>();
 
@@ -32,27 +30,34 @@ final class WriteAheadLogs {
 
   private @Nullable Path before;
 
-  private WriteAheadLogs(Manifest manifest) {
+  /** Reads the logs, which must be sorted from oldest to newest. */
+  WriteAheadLogs(List<Path> logs, Manifest manifest) throws IOException, StoreException {
+    this.logs = logs;
     this.manifest = manifest;
+    for (Path log : logs) {
+      read(log);
+    }
+    requireEnd();
   }
 
-  /** {@code logs} must be sorted from oldest to newest. */
-  static void check(List<Path> logs, Manifest manifest, Consumer<String> report)
-      throws IOException, StoreException {
-    WriteAheadLogs check = new WriteAheadLogs(manifest);
-    for (Path log : logs) {
-      check.read(log);
+  /** Returns the logs that don't end with a complete commit. */
+  Map<Path, WriteAheadLog> torn() {
+    return torn;
+  }
+
+  /** Returns why confirmed commits may be missing at the end; empty if none are. */
+  Optional<String> loss(long confirmed) {
+    for (var each : torn.entrySet()) {
+      if (each.getValue().end() == End.CORRUPT) {
+        return Optional.of(each.getValue().corruption(each.getKey()));
+      }
     }
-    check.requireEnd();
-    for (var each : check.torn.entrySet()) {
-      WriteAheadLog log = each.getValue();
-      cut(each.getKey(), log.intact());
-      report.accept(
-          ("%s: removed an incomplete last commit (%d bytes at offset %d). If this was caused"
-                  + " by a power cut, nothing else is missing. If the file was truncated, later"
-                  + " commits may be missing, too")
-              .formatted(each.getKey(), log.size() - log.intact(), log.intact()));
-    }
+    long last = Math.max(next - 1, manifest.lastSequence());
+    return last >= confirmed
+        ? Optional.empty()
+        : Optional.of(
+            "%s ends with change number %d, but number %d was confirmed"
+                .formatted(logs.getLast(), last, confirmed));
   }
 
   static long number(Path log) {
@@ -76,18 +81,15 @@ final class WriteAheadLogs {
                 follow(log, record);
               }
             });
-    if (read.end() == End.CORRUPT) {
-      throw corrupt(log, read);
-    }
     if (read.end() != End.CLEAN) {
       torn.put(log, read);
     }
   }
 
-  /** Only the newest log's last record may be incomplete. */
+  /** No commit may follow an incomplete one, not even in a later log. */
   private void requireNothingTorn() throws StoreException {
     for (var each : torn.entrySet()) {
-      throw corrupt(each.getKey(), each.getValue());
+      throw DiskErrors.damaged(each.getValue().corruption(each.getKey()));
     }
   }
 
@@ -118,17 +120,6 @@ final class WriteAheadLogs {
       throw DiskErrors.damaged(
           "%s ends with commit number %d, but the last commit was number %d"
               .formatted(before, next - 1, manifest.lastSequence()));
-    }
-  }
-
-  private static StoreException corrupt(Path log, WriteAheadLog read) {
-    return DiskErrors.damaged(log + " is corrupt at offset " + read.damage());
-  }
-
-  private static void cut(Path log, long size) throws IOException {
-    try (FileChannel channel = FileChannel.open(log, WRITE)) {
-      channel.truncate(size);
-      channel.force(true);
     }
   }
 }

@@ -2,11 +2,11 @@
  * A process's durable state, based on RocksDB: one directory, owned by one process at a time.
  *
  * <p>Besides RocksDB's own files, a directory contains {@code CUTLINE}, a text file with the line
- * {@code cutline.store/2}, and {@code CUTLINE.lock}, which the owner keeps locked.
+ * {@code cutline.store/2}, {@code CUTLINE.lock}, which the owner keeps locked, and {@code
+ * CUTLINE.end}, which says how long the log must be.
  *
- * <p>A store opens with all committed data, or not at all. The one exception is an incomplete last
- * record in the log, which is removed and reported. This package can't detect that a directory is
- * an old copy, but the other processes can.
+ * <p>A store opens with all confirmed commits, or not at all, unless an operator accepts the loss.
+ * It notices that it is a copy, but only the other processes can tell whether that copy is old.
  */
 @NullMarked
 package cutline.rocksdb;

@@ -5,6 +5,7 @@ import cutline.runtime.Store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Random;
@@ -36,6 +37,9 @@ final class CrashingStore implements Store {
   /** The size in bytes to which the crash truncates the log, or -1 if the log stays intact. */
   private long left = -1;
 
+  /** The end mark before the interrupted write. */
+  private byte[] mark = {};
+
   CrashingStore(Path directory, Random random) throws StoreException {
     this.directory = directory;
     this.random = random;
@@ -56,8 +60,12 @@ final class CrashingStore implements Store {
   }
 
   private Path log() {
+    return directory.resolve(image().names(".log").getLast());
+  }
+
+  private Image image() {
     try {
-      return directory.resolve(Image.of(directory).names(".log").getLast());
+      return Image.of(directory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -78,6 +86,7 @@ final class CrashingStore implements Store {
     }
     Path log = log();
     long before = log.toFile().length();
+    mark = image().get(EndMark.NAME);
     store.commit(batch);
     int written = Math.toIntExact(log.toFile().length() - before);
     if (when == When.WITHIN) {
@@ -98,6 +107,7 @@ final class CrashingStore implements Store {
     if (left >= 0) {
       try (FileChannel channel = FileChannel.open(log(), StandardOpenOption.WRITE)) {
         channel.truncate(left);
+        Files.write(directory.resolve(EndMark.NAME), mark);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

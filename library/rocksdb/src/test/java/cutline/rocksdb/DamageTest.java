@@ -109,17 +109,11 @@ class DamageTest {
   }
 
   @Test
-  void aFlippedBitInTheLastCommitLosesNoOtherCommit() throws Exception {
-    int reported = 0;
+  void aFlippedBitInTheLastCommitIsDetected() throws Exception {
     for (int position = lastCommit; position < image.get(log).length; position++) {
       Opening opening = openWithFlip(log, position, random.nextInt(8));
-      if (opening.error().isEmpty()) {
-        assertThat(opening.contents()).as("flip at %d", position).isEqualTo(history.beforeLast());
-        assertThat(opening.reports()).as("flip at %d", position).hasSize(1);
-        reported++;
-      }
+      assertThat(opening.error()).as("flip at %d", position).contains(log, "To accept the loss");
     }
-    assertThat(reported).as("flips that look like an unfinished commit").isLessThan(20);
   }
 
   @Test
@@ -190,12 +184,27 @@ class DamageTest {
   }
 
   @Test
-  void aFlippedBitInTheManifestIsDetected() throws Exception {
+  void aFlippedBitInTheManifestLosesNothing() throws Exception {
     String manifest = only(image, "MANIFEST");
     for (int position = 0; position < image.get(manifest).length; position++) {
       Opening opening = openWithFlip(manifest, position, random.nextInt(8));
-      assertThat(opening.error()).as("flip at %d", position).contains(manifest + " is corrupt at");
+      assertOpensWithAllOrFails(opening, "flip at " + position);
     }
+  }
+
+  /** RocksDB has acted on all of these records, so it has deleted the files that they replace. */
+  @Test
+  void aTruncatedManifestLosesNothing() throws Exception {
+    String manifest = only(image, "MANIFEST");
+    for (int length = 0; length < image.get(manifest).length; length += 7) {
+      int cut = length;
+      Opening opening = open(image.with(manifest, bytes -> Arrays.copyOf(bytes, cut)));
+      assertOpensWithAllOrFails(opening, cut + " bytes");
+    }
+  }
+
+  private void assertOpensWithAllOrFails(Opening opening, String what) {
+    assertOpensFullyOrFails(new Opening(opening.contents(), List.of(), opening.error()), what);
   }
 
   @Test

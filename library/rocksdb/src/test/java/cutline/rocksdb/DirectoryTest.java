@@ -61,15 +61,15 @@ class DirectoryTest {
   @Test
   void losesTheAccessOfOtherUsers() throws Exception {
     create();
-    Path format = directory.resolve("CUTLINE");
-    Files.setPosixFilePermissions(format, PosixFilePermissions.fromString("rw-r--r--"));
+    Path file = directory.resolve("IDENTITY");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     assertThat(Opening.of(directory).reports())
         .singleElement()
         .asString()
         .startsWith("other users had access to " + directory + " (fixed now)");
     assertThat(permissions(directory)).isEqualTo("rwx------");
-    assertThat(permissions(format)).isEqualTo("rw-------");
+    assertThat(permissions(file)).isEqualTo("rw-------");
     assertThat(Opening.of(directory).reports()).isEmpty();
   }
 

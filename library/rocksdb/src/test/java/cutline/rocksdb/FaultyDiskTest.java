@@ -77,11 +77,16 @@ class FaultyDiskTest {
       history.commit(store, 100);
       assertThat(String.join("\n", lines)).containsSubsequence("is full", "has room again");
       assertThat(store.waitReason()).isNull();
+      FaultyDisk.fill(directory);
+      store.recordPlace();
       assertThat(error(() -> Opening.quietly(directory))).as("still locked").isNotEmpty();
       store.stopWaiting();
       FaultyDisk.fill(directory);
       assertThat(error(() -> history.commit(store, 100))).contains("No space left");
     }
     assertThat(Opening.of(directory)).isEqualTo(new Opening(history.now(), List.of(), ""));
+    try (WaitingStore store = new WaitingStore(directory, lines::add)) {
+      assertThat(store.isInPlace()).isTrue();
+    }
   }
 }

@@ -29,7 +29,7 @@ class PowerLossTest {
   private static final int SECTOR = 512;
   private static final long SEED = Long.getLong("cutline.seed", 1);
 
-  private record Moment(int size, int synced, int commits) {}
+  private record Moment(int size, int synced, int commits, Image image) {}
 
   @TempDir(factory = MemoryDisk.class)
   Path temp;
@@ -65,7 +65,7 @@ class PowerLossTest {
         long now = statistics[0].getTickerCount(TickerType.WAL_FILE_SYNCED);
         synced = now > syncs ? size : synced;
         syncs = now;
-        moments.add(new Moment(size, synced, history.size()));
+        moments.add(new Moment(size, synced, history.size(), Image.of(directory)));
       }
       image = Image.of(directory);
     }
@@ -88,7 +88,9 @@ class PowerLossTest {
         int last = random.nextInt(COMMITS - 1);
         Moment before = moments.get(last);
         byte[] bytes = lose(image.get(log), before.synced(), moments.get(last + 1).size(), random);
-        Path copy = image.with(log, _ -> bytes).writeTo(temp.resolve("copy"));
+        byte[] mark = moments.get(random.nextInt(last + 1)).image().get(EndMark.NAME);
+        Path copy =
+            image.with(log, _ -> bytes).with(EndMark.NAME, _ -> mark).writeTo(temp.resolve("copy"));
         forget(copy, random);
         Opening opening = Opening.of(copy);
         String what =
@@ -113,7 +115,7 @@ class PowerLossTest {
    */
   private static byte[] lose(byte[] bytes, int synced, int size, Random random) {
     byte[] left = Arrays.copyOf(bytes, size);
-    int from = synced + random.nextInt(size - synced + 1);
+    int from = random.nextInt(10) == 0 ? synced : synced + random.nextInt(size - synced + 1);
     switch (random.nextInt(3)) {
       case 0 -> {
         return Arrays.copyOf(left, from);

@@ -2,7 +2,6 @@ package cutline.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.rocksdb.WriteAheadLog.End;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,9 +19,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Damages files at random. The store must then open with all its contents, or fail with a message
  * that names a file.
- *
- * <p>Some damage can't be detected: an older copy of the log looks like a log with fewer commits.
- * If a log ends in the middle of a commit, the store drops this commit and reports a warning.
  */
 @Tag("long")
 @Tag("repeated")
@@ -41,13 +37,10 @@ class RandomDamageTest {
     OF_EARLIER_TIMES
   }
 
-  /**
-   * A copy of the directory after {@code commits} commits. The first {@code inTables} commits are
-   * in RocksDB's tables, so damage to the log can't affect them.
-   */
-  private record Moment(Image image, int inTables, int commits) {}
+  /** A copy of the directory after {@code commits} commits. */
+  private record Moment(Image image, int commits) {}
 
-  private record Damage(String what, String file, Moment moment, Image image) {}
+  private record Damage(String what, Moment moment, Image image) {}
 
   @TempDir(factory = MemoryDisk.class)
   Path temp;
@@ -67,13 +60,12 @@ class RandomDamageTest {
     Path directory = temp.resolve(name);
     List<Moment> moments = new ArrayList<>();
     for (int incarnation = 0; incarnation < 6; incarnation++) {
-      int before = history.size();
       try (RocksDbStore store = Opening.quietly(directory)) {
-        moments.add(new Moment(Image.of(directory), before, history.size()));
+        moments.add(new Moment(Image.of(directory), history.size()));
         for (int commit = incarnation == 3 ? 0 : 12; commit > 0; commit--) {
           history.commit(store, random.nextInt(20) == 0 ? 40_000 : random.nextInt(200));
           if (commit % 4 == 1) {
-            moments.add(new Moment(Image.of(directory), before, history.size()));
+            moments.add(new Moment(Image.of(directory), history.size()));
           }
         }
       }
@@ -89,7 +81,7 @@ class RandomDamageTest {
       Random random = new Random(SEED * 1_000_003 + trial);
       Damage damage = damage(kind, any(ours, random), random);
       Opening opening = Opening.of(damage.image().writeTo(temp.resolve("copy")));
-      String outcome = judge(kind, damage, opening);
+      String outcome = judge(damage, opening);
       assertThat(outcome)
           .as("trial %d of seed %d: %s: %s", trial, SEED, damage.what(), opening.reports())
           .doesNotStartWith("wrong");
@@ -108,13 +100,12 @@ class RandomDamageTest {
       case FLIPPED -> {
         int bit = random.nextInt(8 * bytes.length);
         bytes[bit / 8] ^= (byte) (1 << bit % 8);
-        yield new Damage("bit " + bit + " of " + file, file, moment, image.with(file, _ -> bytes));
+        yield new Damage("bit " + bit + " of " + file, moment, image.with(file, _ -> bytes));
       }
       case CUT -> {
         int length = random.nextInt(bytes.length);
         yield new Damage(
             "%s cut to %d of %d bytes".formatted(file, length, bytes.length),
-            file,
             moment,
             image.with(file, _ -> Arrays.copyOf(bytes, length)));
       }
@@ -122,7 +113,6 @@ class RandomDamageTest {
         String other = any(List.copyOf(image.files().keySet()), random);
         yield new Damage(
             file + " exchanged with " + other,
-            file,
             moment,
             image.with(file, _ -> image.get(other)).with(other, _ -> bytes));
       }
@@ -141,7 +131,6 @@ class RandomDamageTest {
     String source = there.contains(file) ? file : any(alike.isEmpty() ? there : alike, random);
     return new Damage(
         "%s is %s of a directory after %d commits".formatted(file, source, from.commits()),
-        file,
         moment,
         moment.image().with(file, _ -> from.image().get(source)));
   }
@@ -158,38 +147,14 @@ class RandomDamageTest {
     return list.get(random.nextInt(list.size()));
   }
 
-  private String judge(Kind kind, Damage damage, Opening opening) throws Exception {
+  private String judge(Damage damage, Opening opening) {
     if (!opening.error().isEmpty()) {
       return NAMES_A_FILE.matcher(opening.error()).find()
           ? "refused"
           : "wrong: the message names no file: " + opening.error();
     }
-    Moment moment = damage.moment();
-    if (history.after(moment.commits()).equals(opening.contents())) {
-      return "opened with all";
-    }
-    int commits = moment.commits() - 1;
-    while (commits >= moment.inTables() && !history.after(commits).equals(opening.contents())) {
-      commits--;
-    }
-    if (commits < moment.inTables() || !damage.file().endsWith(".log")) {
-      return "wrong: opened with something else";
-    }
-    boolean endsWithACommit =
-        WriteAheadLog.read(damage.image().get(damage.file()), (_, _) -> {}).end() == End.CLEAN;
-    return switch (kind) {
-      case CUT ->
-          opening.reports().size() == (endsWithACommit ? 0 : 1)
-              ? "opened with less, as reported"
-              : "wrong: not reported";
-      case FLIPPED ->
-          opening.reports().size() == 1 && commits == moment.commits() - 1
-              ? "opened with less, as reported"
-              : "wrong: more than the last commit is gone";
-      default ->
-          endsWithACommit
-              ? "opened with less"
-              : "wrong: something else was taken for an incomplete commit";
-    };
+    return history.after(damage.moment().commits()).equals(opening.contents())
+        ? "opened with all"
+        : "wrong: opened with something else";
   }
 }

@@ -23,7 +23,7 @@ class TornLogTest {
 
   /**
    * Makes {@code small} commits with little data, and then one with {@code lastPadding} extra
-   * bytes. Returns the log's name.
+   * bytes, which is never confirmed. Returns the log's name.
    */
   private String commit(int small, int lastPadding) throws Exception {
     Path directory = temp.resolve("original");
@@ -33,7 +33,7 @@ class TornLogTest {
       }
       before = Image.of(directory);
       history.commit(store, lastPadding);
-      after = Image.of(directory);
+      after = Image.of(directory).with(EndMark.NAME, _ -> before.get(EndMark.NAME));
     }
     assertThat(after.names(".log")).hasSize(1);
     return after.names(".log").getFirst();
@@ -46,9 +46,7 @@ class TornLogTest {
     int intact = before.get(log).length;
     assertThat(opening.reports())
         .containsExactly(
-            ("%s: removed an incomplete last commit (%d bytes at offset %d). If this was caused"
-                    + " by a power cut, nothing else is missing. If the file was truncated, later"
-                    + " commits may be missing, too")
+            "%s: removed an incomplete end (%d bytes at offset %d)"
                 .formatted(copy.resolve(log), size - intact, intact));
     assertThat(Opening.of(copy)).isEqualTo(new Opening(history.beforeLast(), List.of(), ""));
   }
