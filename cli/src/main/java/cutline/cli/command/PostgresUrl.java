@@ -1,5 +1,6 @@
 package cutline.cli.command;
 
+import cutline.postgres.Schema;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,7 +14,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  *
  * @param address the URL without its user, password and parameters
  */
-record PostgresUrl(String address, DataSource source) {
+record PostgresUrl(String address, DataSource source, Schema schema) {
 
   private static final Pattern URL =
       Pattern.compile(
@@ -55,7 +56,11 @@ record PostgresUrl(String address, DataSource source) {
       // setUrl has copied the password from the file. Without it, each connection reads the file.
       source.setPassword(otherPassword == null || otherPassword.isEmpty() ? null : otherPassword);
     }
-    return new PostgresUrl(address, source);
+    String searchPath = source.getCurrentSchema();
+    source.setCurrentSchema(null); // PgBouncer would refuse the parameter, or ignore it.
+    boolean isNamed = searchPath != null && !searchPath.isEmpty();
+    return new PostgresUrl(
+        address, source, isNamed ? Schema.firstOf(searchPath) : Schema.OF_SESSION);
   }
 
   /** Returns a part before the host as a parameter, in which two more characters are special. */

@@ -59,7 +59,7 @@ public final class StoreOptions {
   public Store open(String member, Consumer<String> report) throws CommandException {
     try {
       if (database != null) {
-        return PostgresStore.open(database.source(), member, report);
+        return PostgresStore.open(database.source(), database.schema(), member, report);
       }
       return kind.equals(MEMORY) ? new MemoryStore() : RocksDbStore.open(directory, report);
     } catch (Store.StoreException e) {

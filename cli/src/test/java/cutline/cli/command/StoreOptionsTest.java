@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.cli.testing.CommandResult;
+import cutline.postgres.Schema;
 import cutline.runtime.OtherProcessException;
 import cutline.runtime.Store;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,13 @@ class StoreOptionsTest {
     PostgresUrl url = PostgresUrl.parse(text, "from the environment");
     assertThat(url.address()).isEqualTo("postgresql://db:5/shop");
     assertThat(url.source()).extracting("user", "password").containsExactly(user, password);
+  }
+
+  @Test
+  void theSchemaIsNoParameterOfTheLoginBecausePgBouncerWouldRefuseIt() throws Exception {
+    PostgresUrl url = PostgresUrl.parse("postgres://bank@db/bank?currentSchema=live", null);
+    assertThat(url.source()).extracting("currentSchema").isNull();
+    assertThat(url.schema()).usingRecursiveComparison().isEqualTo(Schema.firstOf("live"));
   }
 
   @ParameterizedTest

@@ -19,12 +19,16 @@ final class Database {
   static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
+  /** Long enough for the driver to give up on several hosts. */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(1);
+
   /** What must happen on a new session before the statements are repeated. */
   interface Recovery {
     void run(Session session) throws SQLException, StoreException;
   }
 
   private final DataSource source;
+  private final Sql configure;
   private final String member;
   private final Consumer<String> report;
   private final Runnable onWait;
@@ -44,28 +48,27 @@ final class Database {
    */
   private final Set<Boolean> logged = new HashSet<>();
 
-  Database(DataSource source, String member, Consumer<String> report, Runnable onWait) {
+  Database(
+      DataSource source, Sql configure, String member, Consumer<String> report, Runnable onWait) {
     this.source = source;
+    this.configure = configure;
     this.member = member;
     this.report = report;
     this.onWait = onWait;
   }
 
   /**
-   * Refuses a standby server before reading from it, because its lag would look like lost commits.
+   * Returns a session that isn't configured yet. Refuses a standby server before reading from it,
+   * because its lag would look like lost commits.
    */
   synchronized Session connect() throws SQLException {
     Session made = new Session(this::hasGivenUp);
     session = made;
-    made.connect(source);
-    Object[] server = made.execute(Statements.CONFIGURE, ANSWER_TIMEOUT).getFirst();
-    if ((Boolean) server[1]) {
+    made.connect(source, CONNECT_TIMEOUT);
+    if ((Boolean) made.execute(Statements.IS_READ_ONLY, ANSWER_TIMEOUT).getFirst()[0]) {
       throw new SQLException("the server is read-only", SqlErrors.READ_ONLY);
     }
-    if (server[0] == null) {
-      throw new SQLException(
-          "the schema doesn't exist, or this role may not use it", SqlErrors.NO_SCHEMA);
-    }
+    Poolers.requireOwnSession(made, source);
     return made;
   }
 
@@ -111,7 +114,9 @@ final class Database {
   private Session reconnect() throws StoreException {
     while (true) {
       try {
-        return connect();
+        Session made = connect();
+        made.execute(configure, ANSWER_TIMEOUT);
+        return made;
       } catch (SQLException e) {
         pauseAfter(e);
       }

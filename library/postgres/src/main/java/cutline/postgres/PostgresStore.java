@@ -43,36 +43,58 @@ public final class PostgresStore implements Store {
 
   private final Database database;
   private final String member;
+  private final Consumer<String> report;
   private final Statements statements;
+
+  /** What this process found at its start. */
+  private final Place place;
 
   /** The member's row, as the server has last confirmed it. */
   private Head head;
 
+  /** What the place's record says about the store. */
+  private boolean isPlaced;
+
+  /** What the place's record says about the server. */
+  private boolean isSynchronous;
+
   /**
-   * Takes a member's lock, in the connection's current schema, but doesn't claim the state yet.
-   * Creates the tables if they are missing.
+   * Takes a member's lock, but doesn't claim the state yet. Creates the tables if they are missing.
    *
    * @param standsBy whether to wait while another process has the lock; an interrupt ends the wait
-   * @param report is told when a wait for the lock starts, and when one for the server starts and
-   *     ends
+   * @param report is told when a wait for the lock starts, when one for the server starts and ends,
+   *     and what an operator has decided
    * @param onWait runs after each failure during such a wait, once {@link #waitReason} is set
-   * @throws StoreException if the server can't be used now, or another process runs this member
+   * @throws StoreException if the server can't be used now, another process runs this member, or
+   *     confirmed commits may have been lost
    */
   public PostgresStore(
-      DataSource source, String member, boolean standsBy, Consumer<String> report, Runnable onWait)
+      DataSource source,
+      Schema schema,
+      String member,
+      boolean standsBy,
+      Consumer<String> report,
+      Runnable onWait)
       throws StoreException {
-    this.database = new Database(source, member, report, onWait);
+    long self = new SecureRandom().nextLong();
+    Sql configure = Statements.configure(self);
+    this.database = new Database(source, configure, member, report, onWait);
     this.member = member;
-    this.statements = new Statements(member, new SecureRandom().nextLong());
+    this.report = report;
     try {
       Session first = database.connect();
+      statements = new Statements(schema.find(first, member), member, self);
+      first.execute(configure, ANSWER_TIMEOUT);
       prepare(first);
       if (standsBy) {
-        awaitLock(report);
+        awaitLock();
       } else {
         lockOrFail(first);
       }
       head = Head.of(database.execute(statements.register(), this::lock).getFirst());
+      place = Place.of(database.execute(statements.readPlace(), this::recover).getFirst());
+      place.requireNoLoss(statements);
+      isPlaced = place.isInPlace();
     } catch (SQLException e) {
       close();
       throw new StoreException(SqlErrors.withRemedy(e), e);
@@ -83,16 +105,17 @@ public final class PostgresStore implements Store {
   }
 
   /** Takes a member's lock, and claims its state at once. */
-  public static PostgresStore open(DataSource source, String member, Consumer<String> report)
+  public static PostgresStore open(
+      DataSource source, Schema schema, String member, Consumer<String> report)
       throws StoreException {
-    PostgresStore store = new PostgresStore(source, member, false, report, () -> {});
+    PostgresStore store = new PostgresStore(source, schema, member, false, report, () -> {});
     store.checkOwner();
     return store;
   }
 
   private void prepare(Session first) throws SQLException, StoreException {
-    first.execute(Statements.CREATE_TABLES, ANSWER_TIMEOUT);
-    Object version = first.execute(Statements.READ_VERSION, ANSWER_TIMEOUT).getFirst()[0];
+    first.execute(statements.createTables(), ANSWER_TIMEOUT);
+    Object version = first.execute(statements.readVersion(), ANSWER_TIMEOUT).getFirst()[0];
     if (!Objects.equals(version, Statements.VERSION)) {
       throw new StoreException(
           "the tables have version %s, but this Cutline knows only version %d; upgrade Cutline"
@@ -101,7 +124,7 @@ public final class PostgresStore implements Store {
     first.execute(statements.checkPrivileges(), ANSWER_TIMEOUT);
   }
 
-  private void awaitLock(Consumer<String> report) throws StoreException {
+  private void awaitLock() throws StoreException {
     if (!tryLock()) {
       report.accept(member + " is owned by another process, so this one stands by");
       do {
@@ -142,6 +165,7 @@ public final class PostgresStore implements Store {
     List<Object[]> found = session.execute(statements.readHead(), ANSWER_TIMEOUT);
     Head stored = found.isEmpty() ? new Head(0, 0) : Head.of(found.getFirst());
     if (found.isEmpty() || stored.commits() < head.commits()) {
+      session.execute(statements.recordLoss(), ANSWER_TIMEOUT);
       throw new StoreException(
           "the database has lost confirmed commits (it has %,d of %,d), as after a failover to an asynchronous standby server; return to the server that has them all, or see docs/use/database.md#after-a-failover-has-lost-commits"
               .formatted(stored.commits(), head.commits()));
@@ -154,6 +178,11 @@ public final class PostgresStore implements Store {
               .formatted(member));
     }
     lock(session);
+    if (isOwner()) {
+      // Only an owner knows that a failover has lost nothing, so it records the new server.
+      isSynchronous =
+          isSynchronous(session.execute(statements.recordPlace(stored, isPlaced), ANSWER_TIMEOUT));
+    }
   }
 
   private boolean isOwner() {
@@ -162,10 +191,48 @@ public final class PostgresStore implements Store {
 
   @Override
   public synchronized void commit(Batch batch) throws StoreException {
-    if (!batch.isEmpty() || !isOwner()) {
-      database.execute(statements.commit(head, batch), this::recover);
+    if (!isOwner()) {
+      isSynchronous = write(statements.claim(head, batch, isPlaced));
       head = statements.after(head);
+      place.decision().ifPresent(report);
+    } else if (!batch.isEmpty()) {
+      boolean isSynchronousNow = write(statements.commit(head, batch));
+      head = statements.after(head);
+      keepRecordCurrent(isSynchronousNow);
     }
+  }
+
+  /** Returns whether the write has waited for a standby server. */
+  private boolean write(Sql sql) throws StoreException {
+    return isSynchronous(database.execute(sql, this::recover));
+  }
+
+  private static boolean isSynchronous(List<Object[]> answer) {
+    return (Boolean) answer.getFirst()[0];
+  }
+
+  /** A server can gain or lose its synchronous standby without ending any session. */
+  private void keepRecordCurrent(boolean isSynchronousNow) throws StoreException {
+    if (isSynchronousNow != isSynchronous) {
+      isSynchronous = write(statements.recordPlace(head, isPlaced));
+    }
+  }
+
+  @Override
+  public boolean isInPlace() {
+    return place.isInPlace();
+  }
+
+  @Override
+  public synchronized void recordPlace() throws StoreException {
+    commit(new Batch()); // Claims the state, if this process hasn't done so yet.
+    isPlaced = true;
+    isSynchronous = write(statements.recordPlace(head, true));
+  }
+
+  @Override
+  public String howToTrust() {
+    return "run " + statements.appendByHand(place.trust());
   }
 
   @Override
@@ -177,7 +244,7 @@ public final class PostgresStore implements Store {
   @Override
   public synchronized void checkOwner() throws StoreException {
     if (isOwner()) {
-      database.execute(statements.checkOwner(head), this::recover);
+      keepRecordCurrent(write(statements.checkOwner(head)));
     } else {
       commit(new Batch());
     }

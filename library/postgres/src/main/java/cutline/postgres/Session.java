@@ -27,9 +27,6 @@ import javax.sql.DataSource;
  */
 final class Session implements AutoCloseable {
 
-  /** Long enough for the driver to give up on several hosts. */
-  private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(1);
-
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("postgresql").daemon().factory());
   private final CompletableFuture<Connection> connection = new CompletableFuture<>();
@@ -40,9 +37,9 @@ final class Session implements AutoCloseable {
     this.givesUp = givesUp;
   }
 
-  void connect(DataSource source) throws SQLException {
+  void connect(DataSource source, Duration timeout) throws SQLException {
     await(
-        CONNECT_TIMEOUT,
+        timeout,
         () -> {
           Connection made = borrow(source);
           connection.complete(made);
@@ -61,7 +58,24 @@ final class Session implements AutoCloseable {
     }
   }
 
-  /** Sends all statements in one round trip, and returns the rows of the first one. */
+  String url() throws SQLException {
+    return String.valueOf(connection.join().getMetaData().getURL());
+  }
+
+  /** At the login, a server announces its process id, but a pooler has to make one up. */
+  boolean isBehindPooler(int pid) {
+    try {
+      Class<?> driver = Class.forName("org.postgresql.PGConnection");
+      return !driver
+          .getMethod("getBackendPID")
+          .invoke(connection.join().unwrap(driver))
+          .equals(pid);
+    } catch (ReflectiveOperationException | SQLException e) {
+      return false; // Another driver, or a pool that hides it.
+    }
+  }
+
+  /** Sends all statements in one round trip, and returns the rows of the first query. */
   List<Object[]> execute(Sql sql, Duration timeout) throws SQLException {
     return await(
         timeout,
@@ -75,6 +89,9 @@ final class Session implements AutoCloseable {
             SQLWarning warning = statement.getWarnings();
             if (warning != null) {
               throw new SQLTransientException(warning.getMessage(), warning);
+            }
+            while (!hasRows && statement.getUpdateCount() >= 0) {
+              hasRows = statement.getMoreResults();
             }
             return hasRows ? rows(statement.getResultSet()) : List.of();
           }

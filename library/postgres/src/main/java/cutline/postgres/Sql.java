@@ -10,6 +10,16 @@ record Sql(String text, List<Object> parameters) {
     return new Sql(text, List.of(parameters));
   }
 
+  static String identifier(String name) {
+    return '"' + name.replace("\"", "\"\"") + '"';
+  }
+
+  /** Quotes text for the few places that can't take a parameter. */
+  static String literal(String text) {
+    String quoted = "'" + text.replace("'", "''") + "'";
+    return text.contains("\\") ? "E" + quoted.replace("\\", "\\\\") : quoted;
+  }
+
   Sql then(Sql next) {
     List<Object> all = new ArrayList<>(parameters);
     all.addAll(next.parameters);

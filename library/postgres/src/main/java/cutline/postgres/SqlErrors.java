@@ -12,6 +12,11 @@ final class SqlErrors {
   static final String NO_SCHEMA = "3F000";
   static final String LOCKED = "55P03";
 
+  /** The state of a missing prepared statement, which is another sign of a shared session. */
+  static final String SHARED_SESSION = "26000";
+
+  private static final String DUPLICATE_STATEMENT = "42P05";
+
   /** The classes of lost connections, conflicts, exhausted resources, shutdowns and I/O errors. */
   private static final List<String> TRANSIENT =
       List.of("08", "40", "53", "57", "58", READ_ONLY, LOCKED);
@@ -42,6 +47,8 @@ final class SqlErrors {
           case "3D000", NO_SCHEMA -> "; create it, with this role as its owner";
           case "42501" -> "; use a role that owns the schema and its tables";
           case READ_ONLY -> "; connect to the primary, with targetServerType=primary";
+          case SHARED_SESSION, DUPLICATE_STATEMENT, Statements.CHECK_FAILED ->
+              "; connect directly or through a session pooler, not through a transaction pooler";
           default -> "";
         };
   }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The SQL with which one process, known as {@code self}, reads and writes a member's rows. */
-record Statements(String member, long self) {
+record Statements(String schema, String member, long self) {
 
   /** A member's row: the process that made its last commit, and that commit's number. */
   record Head(long owner, long commits) {
@@ -29,56 +29,89 @@ record Statements(String member, long self) {
    */
   static final String CHECK_FAILED = "22012";
 
-  /** Returns the schema and whether the server is read-only, and overrides the role's settings. */
-  static final Sql CONFIGURE =
-      Sql.of(
-          """
-          SELECT current_schema, current_setting('transaction_read_only')::boolean;
-          SELECT set_config(name, wanted, false) FROM pg_settings JOIN (VALUES
-            -- Never use the tables of another schema.
-            ('search_path', quote_ident(current_schema)),
-            -- A commit waits for the disk and any synchronous standby, and warns if it has not.
-            ('synchronous_commit',
-              CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END),
-            ('client_min_messages', 'warning'),
-            ('default_transaction_isolation', 'read committed'),
-            -- The lock of a dead machine is free after about 25 seconds. An idle process keeps its lock.
-            ('tcp_keepalives_idle', '10'), ('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '3'),
-            ('tcp_user_timeout', '25000'),
-            ('idle_session_timeout', '0'), ('statement_timeout', '0'), ('transaction_timeout', '0'),
-            -- Long enough for the server to notice that a process has just ended. Abandoned connections never queue up.
-            ('lock_timeout', '3s'),
-            -- A plan that is made while the table is small must still use the index later.
-            ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('jit', 'off'),
-            ('plan_cache_mode', 'force_generic_plan')
-          ) AS ours (name, wanted) USING (name)\
-          """);
+  static final Sql IS_READ_ONLY =
+      Sql.of("SELECT current_setting('transaction_read_only')::boolean");
+
+  /** Whether the session is still the one that {@link #configure} has set up for this process. */
+  private static final String IS_OWN_SESSION =
+      "current_setting('cutline.process', true) = ?::text AND current_setting('synchronous_commit') IN ('on', 'remote_apply')";
+
+  private static final String IS_SYNCHRONOUS = "current_setting('synchronous_standby_names') <> ''";
+
+  /** Fails unless "own" has a row. Returns whether commits wait for a standby server. */
+  private static final String REQUIRE_OWN =
+      "SELECT " + IS_SYNCHRONOUS + ", 1 / count(*) FROM own WHERE " + IS_OWN_SESSION;
+
+  /** The {@link Place}'s table and timeline, in a query that reads the member's row as "own". */
+  private static final String HERE =
+      """
+      concat_ws('/', (pg_control_system()).system_identifier,
+        (SELECT oid FROM pg_database WHERE datname = current_database()), own.tableoid),
+      left(pg_walfile_name(pg_current_wal_lsn()), 8)\
+      """;
+
+  /** The key of the {@link Place}'s record. No scan reaches it, because UTF-8 has no such byte. */
+  private static final String PLACE = "decode('ff', 'hex')";
+
+  /** Overrides the role's settings, and marks the session as this process's. */
+  static Sql configure(long self) {
+    return Sql.of(
+        """
+        SELECT set_config('cutline.process', ?::text, false);
+        SELECT set_config(name, wanted, false) FROM pg_settings JOIN (VALUES
+          -- Every statement names its schema.
+          ('search_path', 'pg_catalog'),
+          -- A commit waits for the disk and any synchronous standby, and warns if it has not.
+          ('synchronous_commit',
+            CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END),
+          ('client_min_messages', 'warning'),
+          ('default_transaction_isolation', 'read committed'),
+          -- The lock of a dead machine is free after about 25 seconds. An idle process keeps its lock.
+          ('tcp_keepalives_idle', '10'), ('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '3'),
+          ('tcp_user_timeout', '25000'),
+          ('idle_session_timeout', '0'), ('statement_timeout', '0'), ('transaction_timeout', '0'),
+          -- Long enough for the server to notice that a process has just ended. Abandoned connections never queue up.
+          ('lock_timeout', '3s'),
+          -- A plan that is made while the table is small must still use the index later.
+          ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('jit', 'off'),
+          ('plan_cache_mode', 'force_generic_plan')
+        ) AS ours (name, wanted) USING (name)\
+        """,
+        self);
+  }
 
   /** Members may start at the same time, so they take turns. */
-  static final Sql CREATE_TABLES =
-      Sql.of(
-          """
-          DO $$ BEGIN
-            SET LOCAL lock_timeout = 0;
-            PERFORM pg_advisory_xact_lock(hashtextextended('cutline ' || current_schema, 0));
-            IF NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = current_schema AND tablename = 'cutline_version') THEN
-              CREATE TABLE cutline_version AS SELECT %d AS version;
-              CREATE TABLE cutline_member (name text PRIMARY KEY, owner bigint NOT NULL, commits bigint NOT NULL);
-              CREATE TABLE cutline_entry (member text COLLATE "C", key bytea, value bytea NOT NULL, PRIMARY KEY (member, key))
-                WITH (fillfactor = 70);
-              -- Most large values are messages, which are deleted too soon to be worth compressing.
-              ALTER TABLE cutline_entry ALTER value SET STORAGE EXTERNAL;
-            END IF;
-          END $$\
-          """
-              .formatted(VERSION));
+  Sql createTables() {
+    String block =
+        """
+        BEGIN
+          SET LOCAL lock_timeout = 0;
+          PERFORM pg_advisory_xact_lock(hashtextextended('cutline ' || %2$s, 0));
+          IF NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = %2$s AND tablename = 'cutline_version') THEN
+            CREATE TABLE %1$s.cutline_version AS SELECT %3$s AS version;
+            CREATE TABLE %1$s.cutline_member (name text PRIMARY KEY, owner bigint NOT NULL, commits bigint NOT NULL);
+            CREATE TABLE %1$s.cutline_entry (member text COLLATE "C", key bytea, value bytea NOT NULL, PRIMARY KEY (member, key))
+              WITH (fillfactor = 70);
+            -- Most large values are messages, which are deleted too soon to be worth compressing.
+            ALTER TABLE %1$s.cutline_entry ALTER value SET STORAGE EXTERNAL;
+          END IF;
+        END\
+        """
+            .formatted(Sql.identifier(schema), Sql.literal(schema), VERSION);
+    return Sql.of("DO " + Sql.literal(block));
+  }
 
-  static final Sql READ_VERSION = Sql.of("SELECT max(version) FROM cutline_version");
+  private Sql sql(String text, Object... parameters) {
+    return Sql.of(text.replace("{schema}", Sql.identifier(schema)), parameters);
+  }
+
+  Sql readVersion() {
+    return sql("SELECT max(version) FROM {schema}.cutline_version");
+  }
 
   /** Changes nothing, but fails if the role lacks a privilege. */
   Sql checkPrivileges() {
-    return Sql.of(
-            "INSERT INTO cutline_member SELECT * FROM cutline_member WHERE false ON CONFLICT (name) DO UPDATE SET commits = 0")
+    return sql("INSERT INTO {schema}.cutline_member SELECT * FROM {schema}.cutline_member WHERE false ON CONFLICT (name) DO UPDATE SET commits = 0")
         .then(delete(List.of()))
         .then(put(List.of(), List.of()));
   }
@@ -97,23 +130,23 @@ record Statements(String member, long self) {
 
   private Sql lock(String function) {
     return Sql.of(
-        "SELECT %s(hashtextextended('cutline ' || current_schema || ' ' || ?, 0))"
-            .formatted(function),
-        member);
+        "SELECT %s(hashtextextended(?, 0) / count(*)) WHERE %s".formatted(function, IS_OWN_SESSION),
+        "cutline " + schema + " " + member,
+        self);
   }
 
   /** Returns the head. A new member gets one, with no owner and no commit. */
   Sql register() {
-    return Sql.of(
+    return sql(
         """
-        INSERT INTO cutline_member AS old VALUES (?, 0, 0)
+        INSERT INTO {schema}.cutline_member AS old VALUES (?, 0, 0)
         ON CONFLICT (name) DO UPDATE SET commits = old.commits RETURNING owner, commits\
         """,
         member);
   }
 
   Sql readHead() {
-    return Sql.of("SELECT owner, commits FROM cutline_member WHERE name = ?", member);
+    return sql("SELECT owner, commits FROM {schema}.cutline_member WHERE name = ?", member);
   }
 
   /** Returns the head after this process has made the next commit. */
@@ -127,15 +160,16 @@ record Statements(String member, long self) {
    * loses this write has lost no commit.
    */
   Sql checkOwner(Head head) {
-    return Sql.of(
+    return sql(
         """
         WITH own AS (
-          UPDATE cutline_member SET commits = commits WHERE name = ? AND owner = ? AND commits = ? RETURNING 1)
-        SELECT 1 / count(*) FROM own\
-        """,
+          UPDATE {schema}.cutline_member SET commits = commits WHERE name = ? AND owner = ? AND commits = ? RETURNING 1)
+        """
+            + REQUIRE_OWN,
         member,
         head.owner,
-        head.commits);
+        head.commits,
+        self);
   }
 
   /**
@@ -144,27 +178,37 @@ record Statements(String member, long self) {
    * the standby, too.
    */
   Sql commit(Head head, Batch batch) {
+    return begin(head, batch).then(Sql.of("COMMIT"));
+  }
+
+  /** The first commit includes the place, or else a new store could be taken for an old one. */
+  Sql claim(Head head, Batch batch, boolean isInPlace) {
+    return begin(head, batch).then(putPlace(isInPlace)).then(Sql.of("COMMIT"));
+  }
+
+  private Sql begin(Head head, Batch batch) {
     Sql sql =
-        Sql.of(
+        sql(
             """
             BEGIN;
             WITH own AS (
-              UPDATE cutline_member SET owner = ?, commits = ?
+              UPDATE {schema}.cutline_member SET owner = ?, commits = ?
               WHERE name = ? AND (owner, commits) IN ((?, ?), (?, ?)) RETURNING 1)
-            SELECT 1 / count(*) FROM own\
-            """,
+            """
+                + REQUIRE_OWN,
             self,
             head.commits + 1,
             member,
             head.owner,
             head.commits,
             self,
-            head.commits + 1);
+            head.commits + 1,
+            self);
     for (String prefix : batch.deletedPrefixes()) {
       sql =
           sql.then(
-              Sql.of(
-                  "DELETE FROM cutline_entry WHERE member = ? AND key >= ? AND key < ?",
+              sql(
+                  "DELETE FROM {schema}.cutline_entry WHERE member = ? AND key >= ? AND key < ?",
                   member,
                   Utf8Keys.bytes(prefix),
                   Utf8Keys.upperBound(prefix)));
@@ -185,24 +229,24 @@ record Statements(String member, long self) {
     if (!deleted.isEmpty()) {
       sql = sql.then(delete(deleted));
     }
-    return sql.then(put(keys, values)).then(Sql.of("COMMIT"));
+    return sql.then(put(keys, values));
   }
 
   /** With {@code key = ANY (?)}, a plan for a small table would read all of the member's keys. */
   private Sql delete(List<byte[]> keys) {
-    return Sql.of(
+    return sql(
         """
-        DELETE FROM cutline_entry WHERE ctid = ANY (ARRAY(
-          SELECT (SELECT ctid FROM cutline_entry WHERE member = ? AND key = gone) FROM unnest(?) AS gone))\
+        DELETE FROM {schema}.cutline_entry WHERE ctid = ANY (ARRAY(
+          SELECT (SELECT ctid FROM {schema}.cutline_entry WHERE member = ? AND key = gone) FROM unnest(?) AS gone))\
         """,
         member,
         keys.toArray(byte[][]::new));
   }
 
   private Sql put(List<byte[]> keys, List<byte[]> values) {
-    return Sql.of(
+    return sql(
         """
-        INSERT INTO cutline_entry SELECT ?, * FROM unnest(?, ?)
+        INSERT INTO {schema}.cutline_entry SELECT ?, * FROM unnest(?, ?)
         ON CONFLICT (member, key) DO UPDATE SET value = excluded.value\
         """,
         member,
@@ -210,15 +254,63 @@ record Statements(String member, long self) {
         values.toArray(byte[][]::new));
   }
 
+  /** Returns the components of a {@link Place}. */
+  Sql readPlace() {
+    return sql(
+        """
+        SELECT %s, EXISTS (SELECT FROM {schema}.cutline_entry WHERE member = ?), encode(value, 'escape'), place.xmin::text
+        FROM {schema}.cutline_member AS own LEFT JOIN {schema}.cutline_entry AS place ON member = ? AND key = %s WHERE name = ?\
+        """
+            .formatted(HERE, PLACE),
+        member,
+        member,
+        member);
+  }
+
+  /** Like {@link #checkOwner}, this is no commit. The owner repeats it on every new session. */
+  Sql recordPlace(Head head, boolean isInPlace) {
+    return checkOwner(head).then(putPlace(isInPlace));
+  }
+
+  private Sql putPlace(boolean isInPlace) {
+    return sql(
+        """
+        INSERT INTO {schema}.cutline_entry SELECT name, %s, convert_to(concat_ws(' ', %s, %s, %s), 'UTF8')
+        FROM {schema}.cutline_member AS own WHERE name = ?
+        ON CONFLICT (member, key) DO UPDATE SET value = excluded.value\
+        """
+            .formatted(
+                PLACE, HERE, IS_SYNCHRONOUS, isInPlace ? "pg_current_xact_id()::xid" : "'-'"),
+        member);
+  }
+
+  /** Tells later processes about a loss, unless one of them has taken over already. */
+  Sql recordLoss() {
+    return sql(
+        """
+        UPDATE {schema}.cutline_entry SET value = value || ' %s' WHERE member = ? AND key = %s
+          AND EXISTS (SELECT FROM {schema}.cutline_member WHERE name = member AND owner = ?)\
+        """
+            .formatted(Place.LOST, PLACE),
+        member,
+        self);
+  }
+
+  /** Returns the statement with which an operator appends a word to the place's record. */
+  String appendByHand(String word) {
+    return "UPDATE %s.cutline_entry SET value = value || ' %s' WHERE member = %s AND key = %s"
+        .formatted(Sql.identifier(schema), word, Sql.literal(member), PLACE);
+  }
+
   /** Returns the first keys and values in a range, and then checks that nobody else has written. */
   Sql page(Head head, byte[] from, byte[] to) {
-    return Sql.of(
+    return sql(
         """
         SELECT key, value FROM (
           SELECT key, value, sum(length(value)) OVER (ORDER BY key) - length(value) AS earlier
-          FROM cutline_entry WHERE member = ? AND key >= ? AND key < ? ORDER BY key LIMIT ?
+          FROM {schema}.cutline_entry WHERE member = ? AND key >= ? AND key < ? ORDER BY key LIMIT ?
         ) AS page WHERE earlier < ? ORDER BY key;
-        SELECT 1 / count(*) FROM cutline_member WHERE name = ? AND owner = ? AND commits = ?\
+        SELECT 1 / count(*) FROM {schema}.cutline_member WHERE name = ? AND owner = ? AND commits = ?\
         """,
         member,
         from,

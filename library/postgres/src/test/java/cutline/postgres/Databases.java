@@ -1,6 +1,8 @@
 package cutline.postgres;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import cutline.runtime.Batch;
 import cutline.runtime.Store;
@@ -14,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** What the store's tests do with their servers. */
@@ -42,6 +45,23 @@ final class Databases {
           ? statement.getResultSet().getString(1)
           : "";
     }
+  }
+
+  /** Does what a message tells the operator to do, as the ordinary role. */
+  static void follow(PostgresCluster server, String message) throws SQLException {
+    try (Connection connection = source(server).getConnection();
+        Statement statement = connection.createStatement()) {
+      assertThat(statement.executeUpdate(message.substring(message.indexOf("UPDATE ")))).isOne();
+    }
+  }
+
+  /** Returns the reason why the store doesn't open. */
+  static String refusal(DataSource source, Schema schema, String member) {
+    return String.valueOf(
+        assertThrows(
+                Store.StoreException.class,
+                () -> PostgresStore.open(source, schema, member, _ -> {}).close())
+            .getMessage());
   }
 
   static Batch put(String key) {

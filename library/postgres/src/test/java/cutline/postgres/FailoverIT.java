@@ -2,9 +2,12 @@ package cutline.postgres;
 
 import static cutline.postgres.Databases.TIMEOUT;
 import static cutline.postgres.Databases.commitInBackground;
+import static cutline.postgres.Databases.follow;
 import static cutline.postgres.Databases.put;
+import static cutline.postgres.Databases.refusal;
 import static cutline.postgres.Databases.source;
 import static cutline.postgres.Databases.sql;
+import static cutline.postgres.Schema.OF_SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -46,7 +49,7 @@ class FailoverIT {
     sql(primary, "ALTER ROLE app SET synchronous_commit = off");
     sql(primary, "ALTER ROLE app SET client_min_messages = error");
     source = source(primary);
-    store = PostgresStore.open(source, "A", _ -> {});
+    store = PostgresStore.open(source, OF_SESSION, "A", _ -> {});
     standby = primary.standby();
     source.setServerNames(new String[] {"127.0.0.1", "127.0.0.1"});
     source.setPortNumbers(new int[] {primary.port(), standby.port()});
@@ -90,7 +93,8 @@ class FailoverIT {
     makeSynchronous();
     store.close();
     standby.kill();
-    FutureTask<Store> start = new FutureTask<>(() -> PostgresStore.open(source, "A", _ -> {}));
+    FutureTask<Store> start =
+        new FutureTask<>(() -> PostgresStore.open(source, OF_SESSION, "A", _ -> {}));
     Thread.ofPlatform().daemon().start(start);
     Set<String> waiting = new HashSet<>(Set.of(""));
     await()
@@ -144,5 +148,79 @@ class FailoverIT {
     sql(standby, "SELECT pg_promote()");
     assertThatThrownBy(() -> store.commit(put("after")))
         .hasMessageStartingWith("the database has lost confirmed commits (it has 1 of 2)");
+    assertThat(refusal(source, OF_SESSION, "A")).startsWith("the database has lost confirmed");
+  }
+
+  private void failOver() throws Exception {
+    String end = sql(primary, "SELECT pg_current_wal_flush_lsn()");
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> sql(standby, "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(end)),
+            "t"::equals);
+    primary.kill();
+    sql(standby, "SELECT pg_promote()");
+  }
+
+  private boolean isInPlaceAfterRestart() throws Exception {
+    store.close();
+    store = PostgresStore.open(source, OF_SESSION, "A", _ -> {});
+    return store.isInPlace();
+  }
+
+  @Test
+  void afterAnAsynchronousFailoverAStoppedMemberNeedsAnOperator() throws Exception {
+    store.recordPlace();
+    follow(primary, store.howToTrust());
+    store.close();
+    failOver();
+    String refusal = refusal(source, OF_SESSION, "A");
+    assertThat(refusal).startsWith("the database has failed over without a synchronous standby");
+    assertThat(refusal(source, OF_SESSION, "A")).isEqualTo(refusal);
+
+    follow(standby, refusal);
+    assertThat(isInPlaceAfterRestart()).isFalse();
+    assertThat(isInPlaceAfterRestart()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anIdleMemberThatLostNothingCanRestart(boolean wasInPlace) throws Exception {
+    if (wasInPlace) {
+      store.recordPlace();
+    }
+    failOver();
+    store.checkOwner();
+    assertThat(isInPlaceAfterRestart()).isEqualTo(wasInPlace);
+  }
+
+  /** The setting changes while the session lasts, as it does under Patroni. */
+  private void reloadSynchronousStandbys(String names) throws Exception {
+    sql(primary, "ALTER SYSTEM SET synchronous_standby_names = '%s'".formatted(names));
+    sql(primary, "SELECT pg_reload_conf()");
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> sql(primary, "SHOW synchronous_standby_names"), names::equals);
+  }
+
+  @Test
+  void afterASynchronousFailoverAStoppedMemberNeedsOnlyItsPeers() throws Exception {
+    store.recordPlace();
+    reloadSynchronousStandbys("*");
+    store.commit(put("a"));
+    store.close();
+    failOver();
+    assertThat(isInPlaceAfterRestart()).isFalse();
+    assertThat(Contents.of(store, "")).containsOnlyKeys("a");
+  }
+
+  @Test
+  void aStandbyServerThatIsNoLongerSynchronousIsNotBelieved() throws Exception {
+    makeSynchronous();
+    reloadSynchronousStandbys("");
+    store.checkOwner();
+    store.close();
+    failOver();
+    assertThat(refusal(source, OF_SESSION, "A")).contains("may have lost confirmed commits");
   }
 }

@@ -5,6 +5,7 @@ import static cutline.postgres.Databases.commitInBackground;
 import static cutline.postgres.Databases.put;
 import static cutline.postgres.Databases.source;
 import static cutline.postgres.Databases.sql;
+import static cutline.postgres.Schema.OF_SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -83,13 +84,13 @@ class PostgresStoreIT extends StoreContract {
 
   @Override
   protected Store reopen() throws StoreException {
-    return PostgresStore.open(source, "A", reports::add);
+    return PostgresStore.open(source, OF_SESSION, "A", reports::add);
   }
 
   @Test
   void membersAndSchemasAreSeparateAndHaveOneConnectionEach() throws Exception {
     store.commit(put("a"));
-    try (Store member = PostgresStore.open(source, "B", reports::add);
+    try (Store member = PostgresStore.open(source, OF_SESSION, "B", reports::add);
         Store namesake = open()) {
       assertThat(Contents.of(member, "")).isEmpty();
       assertThat(Contents.of(namesake, "")).isEmpty();
@@ -107,7 +108,8 @@ class PostgresStoreIT extends StoreContract {
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (Future<PostgresStore> started :
           Stream.of("A", "B", "C", "D")
-              .map(name -> threads.submit(() -> PostgresStore.open(source, name, reports::add)))
+              .map(name ->
+                  threads.submit(() -> PostgresStore.open(source, OF_SESSION, name, reports::add)))
               .toList()) {
         started.get().close();
       }
@@ -153,8 +155,9 @@ class PostgresStoreIT extends StoreContract {
   void safetyDoesNotRestOnTheLock(String change, String reason) throws Exception {
     changeMember(change);
     assertThatThrownBy(() -> store.commit(put("a"))).hasMessageContaining(reason);
-    store = reopen();
-    assertThat(Contents.of(store, "")).isEmpty();
+    assertThat(
+            sql(server, "SELECT count(*) FROM %s.cutline_entry WHERE key = 'a'".formatted(schema)))
+        .isEqualTo("0");
   }
 
   @Test
@@ -185,7 +188,7 @@ class PostgresStoreIT extends StoreContract {
   @Test
   void aCrashOfTheServerIsAPauseUnlessTheStoreIsClosed() throws Exception {
     store.commit(put("before"));
-    Store closed = PostgresStore.open(source, "B", _ -> {});
+    Store closed = PostgresStore.open(source, OF_SESSION, "B", _ -> {});
     server.kill();
     Future<String> commit = commitInBackground(store, "during");
     try {
@@ -206,7 +209,7 @@ class PostgresStoreIT extends StoreContract {
   }
 
   private PostgresStore lock(boolean standsBy) throws StoreException {
-    return new PostgresStore(source, "A", standsBy, reports::add, () -> {});
+    return new PostgresStore(source, OF_SESSION, "A", standsBy, reports::add, () -> {});
   }
 
   @Test
@@ -237,7 +240,7 @@ class PostgresStoreIT extends StoreContract {
 
   @Test
   void aStandbyThatFindsNoOwnerDoesNotReportThatItStandsBy() throws Exception {
-    new PostgresStore(source, "B", true, reports::add, () -> {}).close();
+    new PostgresStore(source, OF_SESSION, "B", true, reports::add, () -> {}).close();
     assertThat(reports).isEmpty();
   }
 
@@ -267,7 +270,8 @@ class PostgresStoreIT extends StoreContract {
               return source.getConnection();
             });
     FutureTask<Store> standby =
-        new FutureTask<>(() -> new PostgresStore(timed, "A", true, reports::add, () -> {}));
+        new FutureTask<>(
+            () -> new PostgresStore(timed, OF_SESSION, "A", true, reports::add, () -> {}));
     Thread.ofPlatform().start(standby);
     awaitStandby();
     server.kill();
@@ -293,7 +297,7 @@ class PostgresStoreIT extends StoreContract {
               return fails.get() ? source.getConnection("app", "wrong") : source.getConnection();
             });
     store.close();
-    store = PostgresStore.open(unreliable, "A", reports::add);
+    store = PostgresStore.open(unreliable, OF_SESSION, "A", reports::add);
     fails.set(true);
     sql(server, END_CONNECTIONS);
     Future<String> commit = commitInBackground(store, "during");
@@ -314,7 +318,8 @@ class PostgresStoreIT extends StoreContract {
               (_, method, arguments) ->
                   method.getName().equals("close") ? null : method.invoke(physical, arguments));
       try (Store pooled =
-          PostgresStore.open(proxy(DataSource.class, (_, _, _) -> lent), "A", reports::add)) {
+          PostgresStore.open(
+              proxy(DataSource.class, (_, _, _) -> lent), OF_SESSION, "A", reports::add)) {
         pooled.commit(put("a"));
       }
       store = reopen();
@@ -334,7 +339,7 @@ class PostgresStoreIT extends StoreContract {
     assertRefused(
         wrong -> wrong.setDatabaseName("none"), "database .none. does not exist; create.*");
     assertRefused(wrong -> wrong.setPortNumbers(new int[] {Ports.free()}), ".* refused; check .*");
-    assertRefused(wrong -> wrong.setCurrentSchema("none"), "the schema doesn't exist.*");
+    assertRefused(wrong -> wrong.setCurrentSchema("none"), "the schema none doesn't exist.*");
     assertRefused(
         wrong -> wrong.setUser("backup"), "permission denied for table .*; use a role .*");
     sql(server, "REVOKE DELETE ON %s.cutline_entry FROM app".formatted(schema));
@@ -347,7 +352,7 @@ class PostgresStoreIT extends StoreContract {
     PGSimpleDataSource wrong = source(server);
     wrong.setCurrentSchema(schema);
     mistake.accept(wrong);
-    assertThatThrownBy(() -> PostgresStore.open(wrong, "B", reports::add))
+    assertThatThrownBy(() -> PostgresStore.open(wrong, OF_SESSION, "B", reports::add))
         .isInstanceOf(StoreException.class)
         .hasMessageMatching(message);
   }

@@ -1,0 +1,173 @@
+package cutline.postgres;
+
+import static cutline.postgres.Databases.follow;
+import static cutline.postgres.Databases.put;
+import static cutline.postgres.Databases.refusal;
+import static cutline.postgres.Databases.source;
+import static cutline.postgres.Databases.sql;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import cutline.runtime.Store;
+import cutline.runtime.contract.Contents;
+import cutline.servers.PostgresCluster;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+@SuppressWarnings("NullAway.Init") // JUnit starts the server.
+class PlaceIT {
+
+  private static final Schema LIVE = Schema.named("live");
+  private static final String RELOAD_ROWS =
+      "WITH gone AS (DELETE FROM live.cutline_entry RETURNING *) INSERT INTO live.cutline_entry TABLE gone";
+  private static final String RELOAD_TABLES =
+      """
+      ALTER SCHEMA live RENAME TO old; CREATE SCHEMA live AUTHORIZATION app; SET ROLE app;
+      CREATE TABLE live.cutline_version AS TABLE old.cutline_version;
+      CREATE TABLE live.cutline_member (LIKE old.cutline_member INCLUDING ALL);
+      CREATE TABLE live.cutline_entry (LIKE old.cutline_entry INCLUDING ALL);
+      INSERT INTO live.cutline_member TABLE old.cutline_member;
+      INSERT INTO live.cutline_entry TABLE old.cutline_entry
+      """;
+
+  private static PostgresCluster server;
+
+  private final PGSimpleDataSource source = source(server);
+  private final List<String> reports = new ArrayList<>();
+
+  @BeforeAll
+  static void startServer() throws Exception {
+    server = new PostgresCluster();
+    server.create("bank");
+  }
+
+  @AfterAll
+  static void stopServer() throws Exception {
+    server.close();
+  }
+
+  @BeforeEach
+  void create() throws Exception {
+    sql(server, "DROP SCHEMA IF EXISTS live, old CASCADE; CREATE SCHEMA live AUTHORIZATION app");
+    try (Store store = open()) {
+      assertThat(store.isInPlace()).isFalse();
+      store.commit(put("a"));
+    }
+  }
+
+  private Store open() throws Exception {
+    return PostgresStore.open(source, LIVE, "A", reports::add);
+  }
+
+  private Store openWithoutClaim() throws Exception {
+    return new PostgresStore(source, LIVE, "A", false, reports::add, () -> {});
+  }
+
+  private boolean isInPlace() throws Exception {
+    try (Store store = open()) {
+      assertThat(Contents.of(store, "")).containsOnlyKeys("a");
+      return store.isInPlace();
+    }
+  }
+
+  private void recordPlace() throws Exception {
+    try (Store store = open()) {
+      store.recordPlace();
+    }
+  }
+
+  private void trust() throws Exception {
+    try (Store store = open()) {
+      follow(server, store.howToTrust());
+    }
+  }
+
+  @Test
+  void aNewStoreIsInItsPlaceOnlyOnceThatIsRecorded() throws Exception {
+    assertThat(isInPlace()).isFalse();
+    recordPlace();
+    assertThat(isInPlace()).isTrue();
+    assertThat(reports).isEmpty();
+  }
+
+  @Test
+  void maintenanceAndACrashOfTheServerKeepThePlace() throws Exception {
+    recordPlace();
+    sql(server, "VACUUM (FULL, FREEZE) live.cutline_entry, live.cutline_member");
+    server.kill();
+    server.start();
+    assertThat(isInPlace()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {RELOAD_ROWS, RELOAD_TABLES})
+  void aReloadedStoreIsNotInItsPlace(String reload) throws Exception {
+    recordPlace();
+    sql(server, reload);
+    assertThat(isInPlace()).isFalse();
+    assertThat(isInPlace()).isFalse();
+    recordPlace();
+    assertThat(isInPlace()).isTrue();
+  }
+
+  @Test
+  void aCopyOfTheDatabaseIsNotInItsPlace() throws Exception {
+    recordPlace();
+    server.execute("CREATE DATABASE copy TEMPLATE bank OWNER app");
+    source.setDatabaseName("copy");
+    assertThat(isInPlace()).isFalse();
+  }
+
+  @Test
+  void aStoreWithoutARecordGetsItsPlaceWithTheClaim() throws Exception {
+    sql(server, "DELETE FROM live.cutline_entry WHERE key <> 'a'");
+    try (Store store = openWithoutClaim()) {
+      assertThat(store.isInPlace()).isTrue();
+      assertThat(sql(server, "SELECT count(*) FROM live.cutline_entry")).isEqualTo("1");
+    }
+    assertThat(isInPlace()).isTrue();
+    assertThat(isInPlace()).isTrue();
+    sql(server, RELOAD_TABLES);
+    assertThat(isInPlace()).isFalse();
+  }
+
+  @Test
+  void anOperatorCanTrustOneMemberOnce() throws Exception {
+    PostgresStore.open(source, LIVE, "B", reports::add).close();
+    trust();
+    openWithoutClaim().close();
+    assertThat(isInPlace()).isTrue();
+    assertThat(isInPlace()).isTrue();
+    assertThat(reports).singleElement().asString().contains("is trusted");
+    sql(server, RELOAD_ROWS);
+    assertThat(isInPlace()).isFalse();
+  }
+
+  @Test
+  void trustIsNotCopied() throws Exception {
+    trust();
+    sql(server, RELOAD_TABLES);
+    assertThat(isInPlace()).isFalse();
+  }
+
+  @Test
+  void aLossThatTheOwnerHasNoticedIsRefusedUntilAnOperatorAcceptsIt() throws Exception {
+    for (int loss = 0; loss < 2; loss++) {
+      try (Store store = open()) {
+        store.recordPlace();
+        sql(server, "UPDATE live.cutline_member SET commits = commits - 1");
+        assertThatThrownBy(store::checkOwner).hasMessageContaining("has lost confirmed commits");
+      }
+      follow(server, refusal(source, LIVE, "A"));
+      assertThat(isInPlace()).isFalse();
+      assertThat(reports).hasSize(loss + 1).allMatch(line -> line.contains("accepted a loss"));
+    }
+  }
+}
