@@ -4,6 +4,7 @@ import cutline.netty.ConnectionLimits;
 import cutline.netty.Credentials;
 import cutline.netty.NettyNetwork;
 import cutline.postgres.PostgresStore;
+import cutline.postgres.Schema;
 import cutline.rocksdb.WaitingStore;
 import cutline.runtime.Store;
 import cutline.runtime.UserKey;
@@ -107,8 +108,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
 
   /**
    * Keeps the node's state in PostgreSQL, so that the node can resume on any machine. The state is
-   * found by the node's name, in the connection's current schema, so give each system its own
-   * schema. The first start creates the tables.
+   * found by the node's name, so give each system its own schema. The first start creates the
+   * tables.
    *
    * <p>The node keeps one connection, and ends it physically when it is closed. While the database
    * is unavailable, pending requests wait, even reads, and new ones are refused with {@link
@@ -120,16 +121,32 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * can reach the primary.
    *
    * @param database connects to the primary server with PostgreSQL's JDBC driver, such as a {@code
-   *     PGSimpleDataSource}. It must not lead through a transaction pooler
+   *     PGSimpleDataSource}. {@link #start} refuses a transaction pooler
+   * @param schema the exact name of an existing schema, without quotes. The connection's own schema
+   *     doesn't matter
+   */
+  public NodeBuilder<S, M, A> store(DataSource database, String schema) {
+    return store(database, Schema.named(schema));
+  }
+
+  /**
+   * Like {@link #store(DataSource, String)}, in the schema that the first connection has. A pool
+   * can lose that setting, so {@link #start} refuses a schema that isn't the URL's {@code
+   * currentSchema}. If nothing names a schema, it refuses a new store while another schema has a
+   * node of this name.
    */
   public NodeBuilder<S, M, A> store(DataSource database) {
+    return store(database, Schema.OF_SESSION);
+  }
+
+  private NodeBuilder<S, M, A> store(DataSource database, Schema schema) {
     Objects.requireNonNull(database);
     storeName = DATABASE;
     // A node that waits may be replaced meanwhile, and its connections would keep its successor
     // out.
     opener =
         (report, network) ->
-            new PostgresStore(database, name, isStandby, report, network::disconnectAll);
+            new PostgresStore(database, schema, name, isStandby, report, network::disconnectAll);
     return this;
   }
 
