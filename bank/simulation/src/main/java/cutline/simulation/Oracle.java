@@ -72,6 +72,12 @@ final class Oracle {
     this.hasKeyedState = other.hasKeyedState;
   }
 
+  /** Expects a process to start from the beginning, because its store is empty. */
+  void forget(int process) {
+    current[process] = first(process);
+    durable[process] = first(process);
+  }
+
   TracedState first(int process) {
     return states.get(process);
   }

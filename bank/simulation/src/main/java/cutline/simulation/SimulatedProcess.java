@@ -88,7 +88,8 @@ final class SimulatedProcess implements BugInjector.Site {
 
   /** Returns this process with a store that has never been used. */
   SimulatedProcess withEmptyStore() {
-    Oracle other = new Oracle(oracle.topology, world.plan.openingBalances());
+    Oracle other = new Oracle(oracle, process);
+    other.forget(process);
     return new SimulatedProcess(world, process, other, new SimulatedStore(process, other), true);
   }
 

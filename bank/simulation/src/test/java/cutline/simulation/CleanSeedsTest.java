@@ -113,6 +113,7 @@ class CleanSeedsTest {
               all.operations().stream()
                   .filter(each -> needsAbsence || !(each instanceof Operation.Absence))
                   .filter(each -> !(each instanceof Operation.Copy))
+                  .filter(each -> !(each instanceof Operation.WrongStore))
                   .filter(
                       each -> !(each instanceof Operation.Crash crash) || crash.where() == where)
                   .toList());

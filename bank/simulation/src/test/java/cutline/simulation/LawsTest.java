@@ -53,6 +53,7 @@ class LawsTest {
       case CALL_WHOLE -> breakWithCallThatIsNotUndone();
       case CHANNEL_COMPLETE -> find(law, Bug.FIFO_BROKEN);
       case DURABLE_BEFORE_SENT -> find(law, Bug.EMIT_BEFORE_COMMIT);
+      case STORE_CURRENT -> find(law, Bug.START_NOT_CHECKED);
       case RESTORE_EXACT -> breakWithRestoreOfUnknownState();
       case SNAPSHOT_RESTORABLE -> find(law, Bug.RESTORE_ERASES_UNDECIDED);
       case KEYED_STATE_EXACT -> breakWithKeyedStateThatIsNotUndone();
@@ -71,7 +72,7 @@ class LawsTest {
   @CsvSource({
     "OUTDATED_STATE, DURABLE_BEFORE_SENT",
     "WRONG_IDENTITY, NO_FALSE_ALARM",
-    "DUPLICATE_PROCESS, NO_FALSE_ALARM",
+    "SNAPSHOT_EXPIRED, NO_FALSE_ALARM",
     "SNAPSHOT_FAILED, NO_FALSE_ALARM"
   })
   void aWarningBreaksItsLawWhateverItsWording(Warning.Kind kind, Law law) {

@@ -110,6 +110,9 @@ class PlantedBugsTest {
     SENTENCES.put(Bug.REPLAY_NOT_FORGOTTEN, "[A-E] applied " + MESSAGE + " twice.*");
     SENTENCES.put(Bug.FAILURES_PUSH_OUT_CUTS, erased + "cut of the keyed state");
     SENTENCES.put(Bug.RESTORE_ERASES_UNDECIDED, erased + "part");
+    String confirmed = "[A-E] has confirmed a request on an ";
+    SENTENCES.put(Bug.MOVED_STORE_SKIPS_PEERS, confirmed + ".*, at start number 1");
+    SENTENCES.put(Bug.START_NOT_CHECKED, confirmed + ".*, at start number [23]");
   }
 
   /**

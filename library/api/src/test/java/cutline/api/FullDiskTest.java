@@ -14,7 +14,6 @@ import cutline.runtime.node.Endpoint;
 import cutline.tcp.TcpNetwork;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +60,7 @@ class FullDiskTest {
             new TcpNetwork(1, ConnectionLimits.DEFAULT, null),
             (_, _) -> {},
             Endpoint.forPeers(),
-            Set.of())) {
+            false)) {
       node.run((counter, _) -> counter.add(1)).join();
       disk.isFull = true;
       try {

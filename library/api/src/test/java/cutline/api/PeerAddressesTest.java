@@ -3,7 +3,10 @@ package cutline.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.netty.ConnectionLimits;
+import cutline.runtime.Connection;
+import cutline.runtime.DialFailure;
 import cutline.runtime.Network;
+import cutline.runtime.Transport;
 import cutline.runtime.node.Endpoint;
 import cutline.tcp.TcpNetwork;
 import java.io.IOException;
@@ -11,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +34,22 @@ class PeerAddressesTest {
   }
 
   private String dial() {
-    return transport.find("B").orElse("none");
+    CompletableFuture<String> reached = new CompletableFuture<>();
+    transport.dial(
+        "B",
+        new Transport.Dialer() {
+          @Override
+          public Transport.Receiver connected(Connection connection) {
+            reached.complete(connection.remote());
+            return Endpoint.forPeers().accepted(connection);
+          }
+
+          @Override
+          public void failed(DialFailure failure) {
+            reached.complete("none");
+          }
+        });
+    return reached.join();
   }
 
   @Test

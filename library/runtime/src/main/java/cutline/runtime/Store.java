@@ -49,6 +49,19 @@ public interface Store extends AutoCloseable {
   }
 
   /**
+   * Returns whether an operator has accepted, for this start, that the store lacks some commits.
+   * Such a store isn't in its place.
+   */
+  default boolean hasAcceptedLoss() {
+    return false;
+  }
+
+  /** Like {@link #howToTrust}, for {@link #hasAcceptedLoss}. */
+  default String howToAcceptLoss() {
+    return "";
+  }
+
+  /**
    * Returns why a commit is waiting for a full disk or an absent server, in a sentence; {@code
    * null} if none is.
    */

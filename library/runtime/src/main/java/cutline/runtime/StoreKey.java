@@ -35,7 +35,7 @@ public enum StoreKey {
   /** While a restore changes the keyed state: its snapshot; empty if that had no keyed entries. */
   ROLLBACK("rollback", OnRestore.REWRITE),
 
-  /** What each peer has sent and received. A restore writes back only the peer's incarnation. */
+  /** What each peer has sent and received. A restore keeps only its incarnation and objection. */
   PEER("peer ", OnRestore.DELETE),
   /** The unacknowledged entries of the outgoing channels, by peer and number. */
   OUTBOX("entries ", OnRestore.DELETE),

@@ -130,7 +130,7 @@ abstract class MemberLog implements MemberCallbacks {
               "%s can't rejoin its bank, because %s was empty. Start it with its earlier data. Or, to start over, stop all members and %s"
                   .formatted(name, store.name(), store.howToStartOver());
           case OUTDATED_STATE ->
-              warning.sentence() + ", or see docs/use/bank.md#when-a-directory-is-lost";
+              warning.sentence() + "; see docs/use/bank.md#when-a-directory-is-lost";
           default -> warning.sentence();
         });
   }

@@ -81,8 +81,8 @@ class ClientLogTest {
 
   @Test
   void aClientThatMustNotContinueStops() {
-    log.halted(HaltCause.FENCED, "1 stops: a later incarnation of 1 is known");
-    assertThat(halts).containsEntry(HaltCause.FENCED, "1 stops: a later incarnation of 1 is known");
+    log.halted(HaltCause.STORE, "1 stops: the disk is full");
+    assertThat(halts).containsEntry(HaltCause.STORE, "1 stops: the disk is full");
   }
 
   @Test

@@ -76,6 +76,14 @@ public final class BufferedStore {
     return store.howToTrust();
   }
 
+  public boolean hasAcceptedLoss() {
+    return store.hasAcceptedLoss();
+  }
+
+  String howToAcceptLoss() {
+    return store.howToAcceptLoss();
+  }
+
   public int largeBatch() {
     return store.largeBatch();
   }

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** This process's durable identity: its system, name, topology, incarnation and epoch. */
 public final class LocalProcess {
 
+  /** More starts than a store that has lost some is likely to have lost. */
+  private static final int LOST_STARTS = 1_000;
+
   private final NodeContext<?, ?> context;
   private final BufferedStore store;
 
@@ -92,6 +95,11 @@ public final class LocalProcess {
       saved.addFrom(topology.name(from));
     }
     return saved.build();
+  }
+
+  /** Makes this incarnation later than any that the store has lost, but a peer may remember. */
+  public void skipLostStarts() {
+    before = before.toBuilder().setIncarnation(before.getIncarnation() + LOST_STARTS).build();
   }
 
   public void save(long lastSnapshot) {

@@ -107,10 +107,33 @@ public final class PeerSet implements Iterable<Peer> {
   /** Throws an {@link EngineRefusedException} if this process knows that its state is outdated. */
   public void requireUpToDate() {
     if (outdatedReason != null) {
-      throw new EngineRefusedException(
-          EngineRefusedException.Kind.OUTDATED_STATE,
-          "this process was started without its latest state: " + outdatedReason);
+      throw outdated();
     }
+  }
+
+  EngineRefusedException outdated() {
+    return new EngineRefusedException(
+        EngineRefusedException.Kind.OUTDATED_STATE,
+        "this process was started without its latest state: %s. %s"
+            .formatted(outdatedReason, wayOut()));
+  }
+
+  /** A store that has never known a peer still counts as empty at the next start. */
+  boolean wasStoreEmpty() {
+    return peers.stream().allMatch(peer -> peer.incarnation() == null);
+  }
+
+  /** Returns what to do about an outdated store, in sentences. */
+  String wayOut() {
+    String act = context.store().howToAcceptLoss();
+    return wasStoreEmpty() || act.isEmpty()
+        ? "Start it with its earlier store, or else start all processes from a snapshot"
+        : "Put back the newest copy. If there is none, and only a start is missing: %s, and restart. If messages are missing, all processes must return to a snapshot"
+            .formatted(act);
+  }
+
+  public void forgetObjections() {
+    peers.forEach(peer -> setOutdatedReason(peer, null));
   }
 
   void setOutdatedReason(Peer by, @Nullable String sentence) {

@@ -31,7 +31,6 @@ public final class Trust {
   public static final long WAIT_TIMEOUT = Duration.ofSeconds(10).toNanos();
 
   private final NodeContext<?, ?> context;
-  private final LocalProcess local;
   private final PeerSet peers;
 
   /** The peers by name. Under this process's own name, there may be a {@link #awaitRival rival}. */
@@ -50,12 +49,10 @@ public final class Trust {
   /** {@code earlier} is the object from before a restore; {@code null} after a start. */
   public Trust(
       NodeContext<?, ?> context,
-      LocalProcess local,
       PeerSet peers,
       @Nullable Trust earlier,
       long now) {
     this.context = context;
-    this.local = local;
     this.peers = peers;
     if (earlier == null) {
       peers.forEach(peer -> witnesses.put(peer.name(), new Witness(peer.name(), now)));
@@ -152,32 +149,26 @@ public final class Trust {
     if (!hasWarnedOfObjection || peers.outdatedReason() == null) {
       hasWarnedOfObjection = true;
       context.warn(
-          wasStoreEmpty()
+          peers.wasStoreEmpty()
               ? new Warning(
                   Warning.Kind.LOST_STATE,
-                  "%s was started with an empty store, but %s knows it from before. Start it with its earlier store"
-                      .formatted(context.name(), peer.name()))
+                  "%s was started with an empty store, but %s knows it from before. %s"
+                      .formatted(context.name(), peer.name(), peers.wayOut()))
               : new Warning(
                   Warning.Kind.OUTDATED_STATE,
-                  "%s was started from an old copy of its state and has closed all connections: %s. Put back the newest copy"
-                      .formatted(context.name(), reason)));
+                  "%s was started from an old copy of its state and has closed all connections: %s. %s"
+                      .formatted(context.name(), reason, peers.wayOut())));
     }
-    witness(peer.name()).heard(Answer.OBJECTED, reason, now);
+    witness(peer.name()).heard(Answer.REFUSED, reason, now);
     peers.setOutdatedReason(peer, reason);
     peers.forEach(peers::disconnect);
   }
 
-  /** A store that has never known a peer still counts as empty at the next start. */
-  private boolean wasStoreEmpty() {
-    return local.epoch() == 0 && peers.list().stream().allMatch(peer -> peer.incarnation() == null);
-  }
-
-  /** Throws an {@link EngineRefusedException} unless the process may confirm a request. */
-  public void requireCurrent() {
-    peers.requireUpToDate();
-    if (!standing.mayConfirm()) {
-      throw new EngineRefusedException(EngineRefusedException.Kind.PEER_OFFLINE, whyWaiting());
-    }
+  /** Returns why the process can't confirm a request now. */
+  public EngineRefusedException refusal() {
+    return standing.isWaiting()
+        ? new EngineRefusedException(EngineRefusedException.Kind.PEER_OFFLINE, whyWaiting())
+        : peers.outdated();
   }
 
   private String whyWaiting() {

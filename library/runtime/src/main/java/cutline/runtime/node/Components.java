@@ -70,6 +70,10 @@ record Components<S, M>(
       long now)
       throws Store.StoreException {
     LocalProcess local = LocalProcess.load(context);
+    boolean acceptsLoss = earlier == null && local.isResumed() && context.store().hasAcceptedLoss();
+    if (acceptsLoss) {
+      local.skipLostStarts();
+    }
     PeerSet peers = new PeerSet(context);
     CommittedEventReporter<S, M> events = new CommittedEventReporter<>(context, local);
     // The entries may fill most of the heap, so a restore changes them in place.
@@ -88,6 +92,9 @@ record Components<S, M>(
     KeyedStateFetcher fetcher = new KeyedStateFetcher(context, peers, snapshots::piece);
     events.load();
     peers.load(now);
+    if (acceptsLoss) {
+      peers.forgetObjections(); // A peer whose messages disagree objects again.
+    }
     invoker.at(now);
     restores.load();
     snapshots.load();
@@ -96,7 +103,7 @@ record Components<S, M>(
     initiator.load(now);
     local.save(local.lastSnapshot());
     Starts starts = new Starts(context.store(), new Incarnation(local.incarnation(), nonce), peers);
-    Trust trust = new Trust(context, local, peers, earlier == null ? null : earlier.trust, now);
+    Trust trust = new Trust(context, peers, earlier == null ? null : earlier.trust, now);
     Hellos hellos = new Hellos(context, local, peers, starts, trust, restores);
     return new Components<>(
         context,

@@ -141,12 +141,7 @@ public final class Engine<S, M> {
    */
   public <T extends @Nullable Object> CompletableFuture<T> request(
       Function<NodeAccess<S, M>, T> action) {
-    return enqueue(
-        given -> {
-          components.trust().requireCurrent();
-          return action.apply(given);
-        },
-        true);
+    return enqueue(action, true);
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> enqueue(
@@ -315,6 +310,11 @@ public final class Engine<S, M> {
   }
 
   private void run(Mail.Task task) {
+    if (task.isRequest() && !standing().mayConfirm()) {
+      EngineRefusedException refusal = components.trust().refusal();
+      context.afterCommit(() -> task.failed().accept(refusal));
+      return;
+    }
     // A process that has been replaced must not answer from its old state.
     checkOwnerAt(now);
     run(task.action(), task.failed());

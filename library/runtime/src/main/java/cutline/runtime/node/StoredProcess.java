@@ -206,8 +206,14 @@ public record StoredProcess(
   public static void restore(
       Store store, SnapshotId snapshot, long epoch, String attempt, long incarnation)
       throws Store.StoreException {
+    // An old copy is wanted here, so first forget what speaks against it.
     BufferedStore buffered = new BufferedStore(store);
-    buffered.delete(StoreKey.STARTS.key()); // An old copy is wanted here.
+    buffered.delete(StoreKey.STARTS.key());
+    buffered.scan(
+        StoreKey.PEER.key(),
+        SavedPeer.parser(),
+        (key, peer) -> buffered.put(key, peer.toBuilder().clearOutdatedReason().build()));
+    buffered.commit();
     restore(buffered, snapshot, epoch, attempt, incarnation, "");
   }
 
@@ -237,7 +243,8 @@ public record StoredProcess(
         }
       }
     }
-    // Keeps the newest incarnation of each peer, so that earlier incarnations can't connect again.
+    // Keeps the newest incarnation of each peer, so that earlier incarnations can't connect again,
+    // and its objection, because following the others into an epoch makes no old copy newer.
     buffered.scan(
         StoreKey.PEER.key(),
         SavedPeer.parser(),
@@ -247,6 +254,7 @@ public record StoredProcess(
                 SavedPeer.newBuilder()
                     .setIncarnation(known.getIncarnation())
                     .setNonce(known.getNonce())
+                    .setOutdatedReason(known.getOutdatedReason())
                     .build()));
     String part = PartKey.prefix(snapshot);
     buffered.scan(

@@ -21,6 +21,7 @@ final class FragileStore implements Store {
   private int failAt;
   private int commits;
   private boolean isInPlace = true;
+  private boolean hasAcceptedLoss;
   private Runnable onCommit = () -> {};
 
   /** Simulates a crash right before the commit with this number, counted from 1. */
@@ -63,6 +64,23 @@ final class FragileStore implements Store {
   @Override
   public void recordPlace() {
     isInPlace = true;
+  }
+
+  /** Returns a copy for one start, at which an operator accepts that it lacks commits. */
+  FragileStore withAcceptedLoss() {
+    FragileStore copy = moved();
+    copy.hasAcceptedLoss = true;
+    return copy;
+  }
+
+  @Override
+  public boolean hasAcceptedLoss() {
+    return hasAcceptedLoss;
+  }
+
+  @Override
+  public String howToAcceptLoss() {
+    return "accept it";
   }
 
   @Override

@@ -23,6 +23,9 @@ import org.junit.jupiter.api.Test;
 /** A process was started from an old copy of its state. */
 class OutdatedStateTest extends HandshakeFixture {
 
+  private static final String WAY_OUT =
+      "Put back the newest copy. If there is none, and only a start is missing: accept it, and restart. If messages are missing, all processes must return to a snapshot";
+
   @Test
   void aPeerThatHasLostAcknowledgedEntriesIsToldSo() {
     PlayedPeer first = agreed(greetingOfA());
@@ -68,8 +71,8 @@ class OutdatedStateTest extends HandshakeFixture {
     }
     assertThat(b.told.warnings)
         .containsExactly(
-            "B was started from an old copy of its state and has closed all connections: A has received 1 entries, but was sent only 0. Put back the newest copy",
-            "B was started from an old copy of its state and has closed all connections: 1 entries from A were acknowledged, but only 0 were received. Put back the newest copy");
+            "B was started from an old copy of its state and has closed all connections: A has received 1 entries, but was sent only 0. " + WAY_OUT,
+            "B was started from an old copy of its state and has closed all connections: 1 entries from A were acknowledged, but only 0 were received. " + WAY_OUT);
   }
 
   @Test
@@ -87,7 +90,7 @@ class OutdatedStateTest extends HandshakeFixture {
     PlayedPeer.accepts(b, "C").says(refusal(Code.OUTDATED, "we have received more"));
     assertThat(b.told.warnings)
         .containsExactly(
-            "B was started with an empty store, but C knows it from before. Start it with its earlier store");
+            "B was started with an empty store, but C knows it from before. Start it with its earlier store, or else start all processes from a snapshot");
   }
 
   @Test

@@ -47,7 +47,9 @@ class StoredProcessTest {
 
     // A starts a restore, but loses its disk before it can decide.
     world.requestRestore("A", snapshot, World.LONG);
-    world.step();
+    while (world.host("A").restoring().isEmpty()) {
+      assertThat(world.step()).isTrue();
+    }
     world.crash("A");
     world.runFor(World.LONG);
     assertThat(world.host("B").restoring()).contains(id);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
+import cutline.runtime.Batch;
 import cutline.runtime.DialFailure;
 import cutline.runtime.StoreKey;
 import cutline.runtime.wire.ChannelState;
@@ -216,6 +217,40 @@ class VouchingTest {
           .startsWith("OUTDATED_STATE")
           .contains(witness + " remembers a start of B that isn't in this store");
     }
+  }
+
+  @Test
+  void anOperatorCanAcceptLostStartsButNoLostMessages() {
+    meetAll();
+    start(store.moved());
+    answers("A", remembering(7, 77));
+    assertThat(b.request()).startsWith("OUTDATED_STATE").contains("accept it");
+    FragileStore refused = store;
+
+    start(refused.withAcceptedLoss());
+    answers("A", hello -> remembering(7, 77).apply(hello).setAcknowledged(1).setSent(1));
+    assertThat(b.request()).contains("1 entries from A were acknowledged");
+
+    start(refused.withAcceptedLoss());
+    answers("A", remembering(7, 77));
+    vouches("C");
+    assertThat(PlayedPeer.connected(b, "A").helloHeard().orElseThrow().getIncarnation())
+        .isGreaterThan(7);
+    PlayedPeer.connected(b, "C");
+    assertThat(b.request()).isEqualTo("confirmed");
+  }
+
+  @Test
+  void aStoreWithoutRecordsAcceptsItsEarlierStartsOnly() throws Exception {
+    meetAll();
+    Batch asBeforeRecords = new Batch();
+    asBeforeRecords.delete(StoreKey.STARTS.key());
+    store.commit(asBeforeRecords);
+    start(store);
+    answers("A", remembering(1, 1));
+    assertThat(b.request()).isEqualTo("waiting");
+    answers("C", remembering(2, 77));
+    assertThat(b.request()).startsWith("OUTDATED_STATE");
   }
 
   @Test
