@@ -112,6 +112,7 @@ public final class ShortestPaths implements Application<Boolean, ShortestPaths.R
         node.ended().join();
         return;
       }
+      node.awaitPeers(Duration.ofHours(1)).join();
       node.run(ShortestPaths::start).join();
       var last = awaitTermination(node);
       var all = new LongSummaryStatistics();

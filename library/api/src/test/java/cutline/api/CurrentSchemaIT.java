@@ -2,7 +2,7 @@ package cutline.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.postgres.PostgresCluster;
+import cutline.servers.PostgresCluster;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

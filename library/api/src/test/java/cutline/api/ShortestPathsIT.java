@@ -61,7 +61,8 @@ class ShortestPathsIT {
   }
 
   @Test
-  void twoProcessesConnect() throws IOException {
+  void theProcessesConnect() throws IOException {
+    start(runs, "A");
     start(runs, "B");
     start(runs, "C");
     awaitOutput(runs, "B", "is connected to");

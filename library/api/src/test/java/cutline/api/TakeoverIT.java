@@ -2,6 +2,7 @@ package cutline.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchIOException;
 import static org.awaitility.Awaitility.await;
 
 import cutline.api.RefusedException.Reason;
@@ -112,13 +113,36 @@ class TakeoverIT {
     return node;
   }
 
+  private Node<Integer, Integer, Wallet> startAloneAfterMeetingB() throws IOException {
+    var a = start("A");
+    try (var b = start("B")) {
+      a.awaitPeers(Nodes.TIMEOUT).join();
+      b.awaitPeers(Nodes.TIMEOUT).join();
+    }
+    return a;
+  }
+
+  /** Starts a node whose first start is refused, after doing what the refusal says. */
+  private Node<Integer, Integer, Wallet> acceptLoss(String name, PostgresCluster server)
+      throws Exception {
+    String refusal = String.valueOf(catchIOException(() -> start(name)).getMessage());
+    sql(server, refusal.substring(refusal.indexOf("UPDATE")) + " RETURNING member");
+    return start(name);
+  }
+
   private NodeBuilder<Integer, Integer, Wallet> builder(String name, int port) {
+    return builder(
+        name, port, Map.of("A", "localhost:" + ports.get("A"), "B", "localhost:" + ports.get("B")));
+  }
+
+  private NodeBuilder<Integer, Integer, Wallet> builder(
+      String name, int port, Map<String, String> peers) {
     PGSimpleDataSource source = new PGSimpleDataSource();
     source.setUrl(primary.jdbcUrl(database, PostgresCluster.OWNER) + "&hostRecheckSeconds=0");
     source.setServerNames(Stream.of(servers).map(_ -> "127.0.0.1").toArray(String[]::new));
     source.setPortNumbers(Stream.of(servers).mapToInt(PostgresCluster::port).toArray());
     return Cutline.node(name, new Wallet())
-        .peers(Map.of("A", "localhost:" + ports.get("A"), "B", "localhost:" + ports.get("B")))
+        .peers(peers)
         .listen(port)
         .codec(Codec.json(Integer.class, Integer.class))
         .store(source);
@@ -126,7 +150,12 @@ class TakeoverIT {
 
   /** Returns the first value of a query that the superuser runs. */
   private static String sql(PostgresCluster server, String query) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(server.jdbcUrl("bank", "postgres"));
+    return sql(server, "bank", query);
+  }
+
+  private static String sql(PostgresCluster server, String database, String query)
+      throws SQLException {
+    try (Connection connection = DriverManager.getConnection(server.jdbcUrl(database, "postgres"));
         ResultSet result = connection.createStatement().executeQuery(query)) {
       result.next();
       return String.valueOf(result.getString(1));
@@ -176,7 +205,7 @@ class TakeoverIT {
 
   @Test
   void aStartWithoutItsPortTakesNothingOverAndAnIdleNodeRetakesItsLock() throws Exception {
-    var first = start("A");
+    var first = startAloneAfterMeetingB();
     sql(primary, END_CONNECTIONS);
     assertThatThrownBy(() -> start("A")).hasMessageEndingWith("is taken");
     eventually(() ->
@@ -185,7 +214,28 @@ class TakeoverIT {
     first.run((wallet, _) -> wallet.dollars++).join();
   }
 
-  /** A has exchanged nothing with B, so it can't tell B's store from a new one. */
+  @Test
+  void aStandbyNodeThatTakesOverANewStoreConnectsOnceTheOwnerHasStopped() throws Exception {
+    int other = Ports.free();
+    var addresses = Map.of("A", "localhost:%d,localhost:%d".formatted(ports.get("A"), other));
+    var owner = start(builder("A", ports.getOrDefault("A", 0)).peers(addresses));
+    var successor =
+        await()
+            .atMost(Duration.ofMinutes(2))
+            .pollInSameThread()
+            .ignoreException(IOException.class)
+            .until(
+                () -> {
+                  sql(primary, END_CONNECTIONS);
+                  return start(builder("A", other).peers(addresses));
+                },
+                Objects::nonNull);
+    assertStops(owner, "has replaced this one");
+    start(builder("B", ports.getOrDefault("B", 0)).peers(addresses));
+    successor.awaitPeers(Nodes.TIMEOUT).join();
+    successor.run((wallet, context) -> wallet.pay("B", 30, context)).join();
+  }
+
   @Test
   void aPeerNeverConnectsToANewStoreThatHasStartedBesideTheOwner() throws Exception {
     int other = Ports.free();
@@ -211,12 +261,12 @@ class TakeoverIT {
     primary.execute("ALTER SYSTEM SET synchronous_standby_names = '*'");
     sql(primary, "SELECT pg_reload_conf()");
     eventually(() -> sql(primary, "SELECT sync_state FROM pg_stat_replication").equals("sync"));
-    var first = start("A");
+    var first = start(builder("A", Ports.free(), Map.of()));
     first.run((wallet, _) -> wallet.dollars = 1).join();
 
     sql(standby, "SELECT pg_promote()");
     servers = new PostgresCluster[] {standby};
-    start("A", Ports.free()).run((wallet, _) -> wallet.dollars = 2).join();
+    start(builder("A", Ports.free(), Map.of())).run((wallet, _) -> wallet.dollars = 2).join();
     CompletableFuture<Integer> read = first.call((wallet, _) -> wallet.dollars);
     eventually(() ->
         !sql(primary, "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
@@ -260,12 +310,8 @@ class TakeoverIT {
       assertThat(dump.exitValue()).as(dump.inputReader().readAllAsString()).isZero();
     }
     database = copy;
-    int inFlight = 200;
-    for (String name : ports.keySet()) {
-      try (var alone = start(name)) {
-        inFlight -= alone.call((wallet, _) -> wallet.dollars).join();
-      }
-    }
+    String balances = "SELECT sum(encode(value, 'escape')::int) FROM cutline_entry WHERE key = 'state'";
+    int inFlight = 200 - Integer.parseInt(sql(primary, copy, balances));
     try (var a = start("A");
         var _ = start("B")) {
       a.checkpoint(Nodes.TIMEOUT).join(); // Its markers follow all messages.
@@ -292,7 +338,7 @@ class TakeoverIT {
   @Test
   void afterAnAsynchronousFailoverAllNodesRestartFromAConsistentEarlierState() throws Exception {
     PostgresCluster standby = addStandby();
-    var a = start("A");
+    var a = startAloneAfterMeetingB();
     a.run((wallet, context) -> wallet.pay("B", 10, context)).join(); // In flight: B is down.
     fallBehind(standby);
     var b = start("B");
@@ -304,8 +350,8 @@ class TakeoverIT {
     assertStops(b, "has lost confirmed commits");
     a.close();
     b.close();
-    var again = start("A");
-    start("B");
+    var again = acceptLoss("A", standby);
+    acceptLoss("B", standby);
     assertThat(again.snapshot(Nodes.TIMEOUT).join().states()).isEqualTo(Map.of("A", 90, "B", 110));
   }
 
@@ -338,7 +384,7 @@ class TakeoverIT {
 
     // A has $100 again, so a complete snapshot would count $210.
     var receiver = start("B");
-    var sender = start("A");
+    var sender = acceptLoss("A", standby);
     eventually(() -> {
       CutlineTest.assertRefused(
           sender.run((_, _) -> {}), Reason.OUTDATED_STATE, "its latest state");

@@ -35,7 +35,7 @@ record Place(String table, String timeline, boolean hasData, List<String> record
     if (recorded.size() < 4) {
       return recorded.isEmpty() && hasData;
     }
-    if (recorded.contains(acceptLoss())) {
+    if (isLossAccepted()) {
       return false;
     }
     return recorded.contains(trust())
@@ -46,7 +46,7 @@ record Place(String table, String timeline, boolean hasData, List<String> record
     boolean isLost = recorded.contains(LOST);
     boolean mayBeLost =
         recorded.size() >= 4 && isSameTable() && !isSameTimeline() && recorded.get(2).equals("f");
-    if ((isLost || mayBeLost) && !recorded.contains(acceptLoss())) {
+    if ((isLost || mayBeLost) && !isLossAccepted()) {
       throw new StoreException(
           "%s, so the store was not opened. Return to the server that has them all, or accept the loss: run %s"
               .formatted(
@@ -59,7 +59,7 @@ record Place(String table, String timeline, boolean hasData, List<String> record
 
   /** Returns what an operator has decided, as a line for the log. */
   Optional<String> decision() {
-    if (recorded.contains(acceptLoss())) {
+    if (isLossAccepted()) {
       return Optional.of("the store has accepted a loss of commits, because of " + acceptLoss());
     }
     return recorded.contains(trust())
@@ -71,7 +71,11 @@ record Place(String table, String timeline, boolean hasData, List<String> record
     return "TRUST-" + code();
   }
 
-  private String acceptLoss() {
+  boolean isLossAccepted() {
+    return recorded.contains(acceptLoss());
+  }
+
+  String acceptLoss() {
     return "ACCEPT-LOSS-" + code();
   }
 

@@ -231,6 +231,16 @@ public final class PostgresStore implements Store {
   }
 
   @Override
+  public boolean hasAcceptedLoss() {
+    return place.isLossAccepted();
+  }
+
+  @Override
+  public String howToAcceptLoss() {
+    return "run " + statements.appendByHand(place.acceptLoss());
+  }
+
+  @Override
   public String howToTrust() {
     return "run " + statements.appendByHand(place.trust());
   }

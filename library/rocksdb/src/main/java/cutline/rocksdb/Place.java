@@ -67,6 +67,14 @@ final class Place {
     return recorded == null ? hasData : Arrays.equals(recorded, here);
   }
 
+  boolean isLossAccepted() {
+    return isLossAccepted;
+  }
+
+  String howToAcceptLoss() {
+    return "create the file " + acceptLoss;
+  }
+
   String howToTrust() {
     return "create the file " + trust;
   }
@@ -75,8 +83,8 @@ final class Place {
     if (!isLossAccepted) {
       throw new StoreException(
           ("%s, so the store was not opened; check the disk. To accept the loss of confirmed"
-                  + " commits, create the file %s")
-              .formatted(cause, acceptLoss));
+                  + " commits, %s")
+              .formatted(cause, howToAcceptLoss()));
     }
   }
 

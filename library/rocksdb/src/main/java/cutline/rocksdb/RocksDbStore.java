@@ -42,6 +42,7 @@ public final class RocksDbStore implements Store {
   private @Nullable String stopped;
 
   private boolean isInPlace;
+  private boolean hasAcceptedLoss;
   private boolean closed;
   private int scans;
 
@@ -144,6 +145,7 @@ public final class RocksDbStore implements Store {
     if (!Arrays.equals(recorded, place.record(isInPlace))) {
       write(writes -> writes.put(PLACE, place.record(isInPlace)));
     }
+    hasAcceptedLoss = place.isLossAccepted();
     place.deleteOperatorFiles();
   }
 
@@ -156,6 +158,16 @@ public final class RocksDbStore implements Store {
   public synchronized void recordPlace() throws StoreException {
     requireUsable();
     write(writes -> writes.put(PLACE, place.record(true)));
+  }
+
+  @Override
+  public boolean hasAcceptedLoss() {
+    return hasAcceptedLoss;
+  }
+
+  @Override
+  public String howToAcceptLoss() {
+    return place.howToAcceptLoss();
   }
 
   @Override
@@ -228,6 +240,7 @@ public final class RocksDbStore implements Store {
     try {
       RocksDbStore next = recover(directory, place, report, unused -> {});
       next.isInPlace = isInPlace;
+      next.hasAcceptedLoss = hasAcceptedLoss;
       return next;
     } catch (IOException | RocksDBException e) {
       throw DiskErrors.with("cannot open the store in " + directory, e);

@@ -64,6 +64,16 @@ public final class WaitingStore implements Store {
   }
 
   @Override
+  public boolean hasAcceptedLoss() {
+    return store.hasAcceptedLoss();
+  }
+
+  @Override
+  public String howToAcceptLoss() {
+    return store.howToAcceptLoss();
+  }
+
+  @Override
   public String howToTrust() {
     return store.howToTrust();
   }

@@ -102,8 +102,7 @@ final class AttackedNode implements NodeListener<BranchState, Transfer>, Connect
 
   @Override
   public void halted(HaltCause cause, String reason) {
-    assertThat(cause).as(reason).isEqualTo(HaltCause.FENCED);
-    Texts.requireLine(reason);
+    throw new AssertionError("no peer can stop a process, but " + reason);
   }
 
   @Override
