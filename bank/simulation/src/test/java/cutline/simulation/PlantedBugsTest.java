@@ -78,7 +78,9 @@ class PlantedBugsTest {
     SENTENCES.put(Bug.CHANNELS_NOT_RECORDED, missing);
     SENTENCES.put(Bug.FIRST_MARKER_COMPLETES, missing);
     SENTENCES.put(Bug.DUPLICATE_MARKER_RECORDS_AGAIN, missing + "|" + late + "|" + erased + "part");
-    SENTENCES.put(Bug.OUTBOX_COUNTED, twice);
+    SENTENCES.put(
+        Bug.OUTBOX_COUNTED,
+        twice + "|" + inSnapshot + "[A-E] counted \\$\\d+ as in flight, but [A-E] sent it after .*");
     SENTENCES.put(
         Bug.WHITE_COUNT_OFF_BY_ONE,
         "the marker of snapshot "

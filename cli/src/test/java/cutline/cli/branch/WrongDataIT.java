@@ -122,7 +122,7 @@ class WrongDataIT {
    * connected to the original since the copy was made.
    */
   @Test
-  void theSecondProcessWithTheSameDataStops() throws Exception {
+  void theSecondProcessWithTheSameDataStaysOut() throws Exception {
     startBank(IDLE);
     awaitQuiet();
     kill(a);
@@ -130,11 +130,11 @@ class WrongDataIT {
     a = branch("A", portOfA, "data/A");
     awaitQuiet();
     kill(a);
-    Program clone = branch("A", portOfA, "clone");
-    assertThat(clone.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
-    String second = "another process is known as A: the refused process is a second copy.*";
-    assertThat(clone.err()).last().asString().matches("cutline branch: A stops: .*" + second);
-    b.awaitErr("B refused a connection from A \\(.*" + second);
+    for (int start = 0; start < 2; start++) {
+      Program clone = branch("A", portOfA, "clone");
+      clone.awaitErr("A was started from an old copy .*: B remembers a start of A that isn't .*");
+      kill(clone);
+    }
     a = branch("A", portOfA, "data/A");
     takeExactSnapshots(IDLE);
   }

@@ -100,6 +100,28 @@ class ClientProcessesIT {
   }
 
   @Test
+  @Tag("long")
+  void aClientWithoutItsDirectoryPaysNothingAndSaysForWhomItWaits() throws Exception {
+    List<Program> clients = three("\"probability\": 0, \"delay\": \"0s\"");
+    clients.getFirst().type("transfer 3 $1000");
+    clients.getLast().awaitErr("Client 3 received \\$1,000 .*");
+    for (Program client : List.of(clients.getFirst(), clients.getLast())) {
+      client.process().destroyForcibly().waitFor();
+    }
+    Program empty = client("1", "--data", "empty");
+    empty.awaitErr("Client 1 can't rejoin its bank, .*");
+    empty.type("transfer 2 $1000", "snapshot");
+    empty.awaitErr("this process was started without its latest state: 2 remembers .*");
+    empty.awaitOut(".*INCOMPLETE.*");
+    empty.process().destroyForcibly().waitFor();
+
+    clients.get(1).process().destroyForcibly().waitFor();
+    Program alone = client("1", "--data", "other").type("transfer 2 $1000");
+    alone.awaitErr("The transfer is waiting for Client 2, Client 3");
+    assertThat(alone.out()).isEmpty();
+  }
+
+  @Test
   void aDelayedTransferIsCaughtInFlight() throws Exception {
     Program first = three("\"interval\": \"1h\"").getFirst();
     first.type("transfer 3 $40", "snapshot").awaitOut("Total: .*");

@@ -133,7 +133,7 @@ class StandbyIT {
       stray.kill();
       assertThat(drill.calls(stray.id()))
           .extracting(History.Call::outcome)
-          .containsOnly("PEER_OFFLINE");
+          .isSubsetOf("PEER_OFFLINE", "OUTDATED_STATE");
     }
     owners.forEach(StandbyIT::assertCommits);
   }
