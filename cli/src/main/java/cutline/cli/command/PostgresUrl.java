@@ -58,9 +58,9 @@ record PostgresUrl(String address, DataSource source, Schema schema) {
     }
     String searchPath = source.getCurrentSchema();
     source.setCurrentSchema(null); // PgBouncer would refuse the parameter, or ignore it.
-    boolean isNamed = searchPath != null && !searchPath.isEmpty();
-    return new PostgresUrl(
-        address, source, isNamed ? Schema.firstOf(searchPath) : Schema.OF_SESSION);
+    Schema schema =
+        searchPath == null || searchPath.isEmpty() ? Schema.OF_SESSION : Schema.firstOf(searchPath);
+    return new PostgresUrl(address, source, schema);
   }
 
   /** Returns a part before the host as a parameter, in which two more characters are special. */

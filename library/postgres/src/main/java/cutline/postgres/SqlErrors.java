@@ -44,6 +44,10 @@ final class SqlErrors {
           case "08001" -> "; check the address, and that a primary server is running there";
           case "08004", "28P01" ->
               "; check the user and its password. If you give no password, it is read from ~/.pgpass (with several hosts, under *:*)";
+          case "08P01" -> // PgBouncer refuses the parameter that the driver makes of currentSchema.
+              reason(e).endsWith("search_path")
+                  ? "; leave currentSchema out of the URL, and call store(dataSource, schema)"
+                  : "";
           case "3D000", NO_SCHEMA -> "; create it, with this role as its owner";
           case "42501" -> "; use a role that owns the schema and its tables";
           case READ_ONLY -> "; connect to the primary, with targetServerType=primary";
