@@ -12,6 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Reads a backup that is kept in the repository. If a change breaks this test, users' backups
@@ -30,14 +32,18 @@ class FrozenBackupIT {
     server = new PostgresCluster("fsync = off");
   }
 
-  @Test
-  void cutlineRestoresIt(@TempDir Path directory) throws Exception {
+  /** The release 133a6700 took the second backup, from a restored copy of the first. */
+  @ParameterizedTest
+  @ValueSource(strings = {"frozen-backup", "frozen-data/133a6700"})
+  void cutlineRestoresIt(String backup, @TempDir Path directory) throws Exception {
+    Fixture.deleteTopics("orders");
     Path key = Files.writeString(Files.createTempFile(directory, "key", ""), "0".repeat(64));
     String target =
         Fixture.json(
             Map.of("orders", server.url("orders", PostgresCluster.SUPERUSER)),
             ", " + Fixture.kafkaJson("restorer"));
-    Child.startWith(Map.of("CUTLINE_KEY", key.toString()), "restore", target, FROZEN)
+    Child.startWith(
+            Map.of("CUTLINE_KEY", key.toString()), "restore", target, FROZEN.resolveSibling(backup))
         .assertSucceeds();
     assertHasItsRowsAndOwner();
     assertThat(Fixture.unread("billing", "orders")).containsExactly("3", "4");
