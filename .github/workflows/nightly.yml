@@ -29,6 +29,7 @@ jobs:
       options: --privileged --init
     steps:
       - uses: actions/checkout@v6
+        with: { fetch-depth: 0 } # The job compatibility builds an earlier release.
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 25 }
       - run: git config --system safe.directory '*'
