@@ -23,7 +23,7 @@ public final class Standby {
             .peers(PEERS)
             .listen(Integer.parseInt(arguments[1]))
             .codec(Warehouse.CODEC)
-            .store(database)
+            .store(database, "public")
             .standby();
     Warehouse.trade(builder, name, List.copyOf(PEERS.keySet()));
   }
