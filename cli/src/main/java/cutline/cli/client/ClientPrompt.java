@@ -50,6 +50,8 @@ final class ClientPrompt {
 
   private CompletableFuture<Void> shown = CompletableFuture.completedFuture(null);
 
+  private final long started = System.nanoTime();
+
   private boolean ended;
 
   ClientPrompt(Client client, Duration timeout, SnapshotArchiver archiver, ClientIo io) {
@@ -179,7 +181,7 @@ final class ClientPrompt {
       @Parameters(index = "1", paramLabel = "AMOUNT") long amount) {
     DurationRange delay = status().traffic().delay();
     String arrival = delay.isNone() ? "" : " and will arrive in " + text(delay);
-    CompletableFuture<Void> ended =
+    CompletableFuture<Void> answered =
         client
             .transfer(to, amount)
             .thenAcceptAsync(outcome ->
@@ -189,16 +191,17 @@ final class ClientPrompt {
                         io.result(
                             "$%,d is in flight to Client %s%s".formatted(amount, to, arrival))));
     // The prompt must stay free for a snapshot while the transfer waits for other clients.
-    ended.copy().completeOnTimeout(null, PEER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).join();
-    if (!ended.isDone()) {
-      sayWhoIsAwaited("The transfer is waiting for ", Duration.ZERO);
+    answered.copy().completeOnTimeout(null, PEER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).join();
+    if (!answered.isDone()) {
+      sayWhoIsAwaited("The transfer is waiting for ");
     }
     if (!io.isInteractive()) {
-      ended.join();
+      answered.join();
     }
   }
 
-  private void sayWhoIsAwaited(String start, Duration timeout) {
+  private void sayWhoIsAwaited(String start) {
+    Duration timeout = PEER_TIMEOUT.minusNanos(System.nanoTime() - started);
     List<String> awaited = client.awaitedPeers(timeout).join();
     if (!awaited.isEmpty()) {
       io.log(start + "Client " + String.join(", Client ", awaited));
@@ -231,7 +234,7 @@ final class ClientPrompt {
 
   @Command(description = "show this client's balance")
   void balance() {
-    sayWhoIsAwaited("This balance is unconfirmed, and is waiting for ", PEER_TIMEOUT);
+    sayWhoIsAwaited("This balance hasn't been confirmed by ");
     io.result("Client %s: $%,d".formatted(client.id(), status().balance()));
   }
 

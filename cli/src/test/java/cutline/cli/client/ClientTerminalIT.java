@@ -115,7 +115,7 @@ class ClientTerminalIT {
     Tmux client = alone();
     client.keys("t", "r", "a", "n", "Tab").await(screen -> prompt(screen).startsWith("> transfer"));
     client.keys("3", "Space", "5", "Enter");
-    client.awaitLine("^Client 3 is offline and can't receive money now");
+    client.awaitLine("^The transfer is waiting for Client 2, Client 3");
     client.keys("t", "r", "a", "n", "Tab", "Tab");
     client.awaitLine("^1 +2 +3");
     client.keys("C-u").line("balance\n".repeat(30) + "frobnicate");

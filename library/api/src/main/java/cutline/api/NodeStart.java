@@ -71,21 +71,20 @@ record NodeStart<S, M, A extends Application<S, M>>(
   }
 
   /**
-   * Returns the node's addresses at which another process is running, if the store is new. The
-   * peers alone aren't enough here: if the standby nodes of all of them have the same wrong schema,
-   * they vouch for each other. A rival that was the owner of this same store soon stops by itself.
+   * Returns the node's addresses at which another process is running, if the store is new or has
+   * moved. The peers alone aren't enough: if all their standby nodes have the same wrong schema,
+   * those vouch for each other. A rival that has owned this same store soon stops by itself.
    */
-  private List<InetSocketAddress> findRivals(Network network, Store store)
-      throws Store.StoreException {
+  private List<InetSocketAddress> findRivals(Network network, Store store) {
     List<InetSocketAddress> own = peers.getOrDefault(name, List.of());
-    if (own.size() < 2 || store.isInPlace() || !StoredProcess.knownPeers(store).isEmpty()) {
+    if (own.size() < 2 || store.isInPlace()) {
       return List.of();
     }
     List<InetSocketAddress> rivals = PeerAddresses.listening(network, name, own);
     for (InetSocketAddress rival : rivals) {
       Node.LOG.log(
           Level.WARNING,
-          "this process has a new store, but %s is already running at %s:%d. Unless that process stops soon, check the database and the schema"
+          "this process has a new or moved store, but %s is already running at %s:%d. Unless that process stops soon, check the database and the schema"
               .formatted(name, rival.getHostString(), rival.getPort()));
     }
     return rivals;

@@ -36,7 +36,7 @@ final class Place {
   }
 
   /**
-   * No copy keeps the change time of the format file, not even one over existing files. rsync skips
+   * A copy of the files doesn't keep the format file's change time, even over existing files. rsync skips
    * that file because it never changes, but replaces the end mark, which gets another inode.
    */
   private static String identify(Path directory) throws IOException {

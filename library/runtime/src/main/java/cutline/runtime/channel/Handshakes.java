@@ -187,10 +187,8 @@ public final class Handshakes implements Opening {
         }
         context.afterCommit(session::close);
       }
-      case HelloVerdict.Refused(Refusal.Code code, String reason) -> {
-        hellos.refuse(session, Hellos.refusal(code, reason));
-        hellos.reportRefused(session, hello, code, reason);
-      }
+      case HelloVerdict.Refused(Refusal.Code code, String reason) ->
+          hellos.refuseAndWarn(session, hello, Hellos.refusal(code, reason));
       case HelloVerdict.Outdated(String reason) -> {
         trust.objected(peer, reason, now);
         hellos.refuse(session, Hellos.refusal(Refusal.Code.LOG_MISMATCH, reason));

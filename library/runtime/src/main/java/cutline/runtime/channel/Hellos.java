@@ -8,6 +8,7 @@ import cutline.runtime.wire.CompleteSnapshot;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.KnownStart;
 import cutline.runtime.wire.Refusal;
+import cutline.runtime.wire.RefusalOrBuilder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -108,8 +109,8 @@ public final class Hellos {
     if (isStray && peer != null) {
       trust.sawStray(peer, now);
     }
-    refuse(session, refusal(Refusal.Code.WRONG_IDENTITY, reason).setOtherSystem(isStray));
-    reportRefused(session, hello, Refusal.Code.WRONG_IDENTITY, reason);
+    refuseAndWarn(
+        session, hello, refusal(Refusal.Code.WRONG_IDENTITY, reason).setOtherSystem(isStray));
     return null;
   }
 
@@ -144,18 +145,13 @@ public final class Hellos {
           "%s remembers a start of %s that isn't in this store"
               .formatted(peer.name(), context.name()));
     }
-    learnEpoch(hello);
+    restores.learn(hello);
     if (hello.getEpoch() > local.epoch() && !restores.isDecided()) {
       return new HelloVerdict.Outdated(
           "%s is in epoch %d, but %s is in epoch %d"
               .formatted(peer.name(), hello.getEpoch(), context.name(), local.epoch()));
     }
     return verdict;
-  }
-
-  /** A process that has missed the decision on a restore learns it from any hello. */
-  void learnEpoch(Hello hello) {
-    restores.learn(hello);
   }
 
   static Refusal.Builder refusal(Refusal.Code code, String reason) {
@@ -167,15 +163,16 @@ public final class Hellos {
     context.afterCommit(() -> session.refuse(built));
   }
 
-  /** Warns that this process has refused a hello, unless the peer's last attempt ended alike. */
-  void reportRefused(Session session, Hello hello, Refusal.Code code, String reason) {
+  /** Refuses a hello with a warning, unless the peer's earlier attempts have ended alike. */
+  void refuseAndWarn(Session session, Hello hello, Refusal.Builder refusal) {
+    refuse(session, refusal);
     Peer peer = peerNamed(hello.getFrom());
-    if (peer == null || peer.link().isNews(reason)) {
+    if (peer == null || isNews(peer, refusal)) {
       warn(
-          code,
+          refusal.getCode(),
           "%s refused a connection from %s (%s): %s"
               .formatted(
-                  context.name(), Untrusted.line(hello.getFrom()), session.remote(), reason));
+                  context.name(), Untrusted.line(hello.getFrom()), session.remote(), refusal.getReason()));
     }
   }
 
@@ -186,13 +183,18 @@ public final class Hellos {
         by == null
             || switch (refusal.getCode()) {
               case NOT_READY, CONNECTED, OUTDATED, FENCED -> false;
-              default -> by.link().isNews(reason);
+              default -> isNews(by, refusal);
             };
     if (isNews) {
       warn(
           refusal.getCode(),
           "%s was refused by %s: %s".formatted(context.name(), session.remote(), reason));
     }
+  }
+
+  /** Processes of two systems refuse each other in both directions, which is one problem. */
+  private static boolean isNews(Peer peer, RefusalOrBuilder refusal) {
+    return peer.link().isNews(refusal.getOtherSystem() ? "" : Untrusted.line(refusal.getReason()));
   }
 
   private void warn(Refusal.Code code, String sentence) {

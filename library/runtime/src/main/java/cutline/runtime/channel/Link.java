@@ -4,6 +4,8 @@ import static cutline.runtime.Invariant.check;
 
 import cutline.runtime.wire.Hello;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,8 @@ public final class Link {
    * itself can reconnect.
    */
   private static final long RESERVATION_TIME = 2 * MAX_REDIAL_DELAY;
+
+  private static final int MAX_REPORTED = 4;
 
   /**
    * A connection on which the peer has said hello, but whose handshake isn't complete yet. {@code
@@ -68,7 +72,7 @@ public final class Link {
 
   private long sessionEnded = Long.MIN_VALUE;
   private int failures;
-  private String lastFailure = "";
+  private final SequencedSet<String> reported = new LinkedHashSet<>();
 
   /** Whether the last attempt to dial has reached nobody. */
   private boolean isUnreachable;
@@ -108,12 +112,14 @@ public final class Link {
   }
 
   /**
-   * Returns whether {@code reason} differs from the last reason why there was no connection, so
-   * that a lasting problem is reported only once.
+   * Returns whether this is a new reason why there is no connection, so that a lasting problem is
+   * reported only once. Reasons can alternate, because both processes may be dialing.
    */
   boolean isNews(String reason) {
-    boolean isNew = !reason.equals(lastFailure);
-    lastFailure = reason;
+    boolean isNew = reported.add(reason);
+    if (reported.size() > MAX_REPORTED) {
+      reported.removeFirst();
+    }
     return isNew;
   }
 
@@ -194,7 +200,7 @@ public final class Link {
     disconnect();
     session = agreed.session();
     state = dials ? new AwaitingClose() : new Idle(0);
-    lastFailure = "";
+    reported.clear();
   }
 
   /** Handles the end of a connection. Returns whether it was the current {@link #session}. */

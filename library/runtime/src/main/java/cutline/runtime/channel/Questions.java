@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <i>question</i> is a hello on a connection of its own. The peer answers at once with its
  * hello, and the connection ends. Any process may ask any other, whichever of them dials for the
- * channels. Answering commits nothing, so a process with the wrong store harms nobody by asking,
+ * channels. The peer records nothing about the asker, so a process with the wrong store harms nobody by asking,
  * and two processes that are both still asking can vouch for each other.
  *
  * <p>A running process keeps asking the peers that should dial it but don't, because they may be
@@ -23,8 +23,10 @@ public final class Questions implements Opening {
   private final PeerSet peers;
   private final Hellos hellos;
   private final Trust trust;
+  private final Hellos.Restores restores;
 
-  public Questions(PeerSet peers, Hellos hellos, Trust trust) {
+  public Questions(PeerSet peers, Hellos hellos, Trust trust, Hellos.Restores restores) {
+    this.restores = restores;
     this.peers = peers;
     this.hellos = hellos;
     this.trust = trust;
@@ -130,11 +132,11 @@ public final class Questions implements Opening {
     }
   }
 
-  /** The question's own hello isn't judged, because the store behind it is still unproven. */
+  /** The question's own hello isn't judged, because entries may have overtaken it. */
   private void answer(Session session, Hello question, long now) {
     Peer peer = hellos.admit(session, question, now);
     if (peer != null) {
-      hellos.learnEpoch(question);
+      restores.learn(question);
       boolean isOccupied = peer.isConnected() && peer.isOtherThan(question);
       hellos.sendLast(session, hellos.to(peer.name()).setOccupied(isOccupied));
       peer.link().isReachableAgain();

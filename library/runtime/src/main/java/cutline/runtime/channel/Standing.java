@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * be a witness. So <b>a process confirms nothing until every peer has vouched for its store.</b>
  * Only a store that is still in its place may skip a peer that it can't reach, because otherwise
  * one dead process would stop every process that restarts. Any other store must also have been
- * connected to every peer, so that all of them remember it before it confirms anything.
+ * connected to every peer, so that they remember it instead of the store that it replaces.
  *
  * @param awaited the peers that keep the process from a better state, in the order of the evidence
  * @param reason those peers, each with its cause, for people
@@ -81,7 +81,7 @@ public record Standing(State state, List<String> awaited, String reason) {
     return switch (peer.answer) {
       case OCCUPIED -> "connected to another process with this name: stop one of the two";
       case NONE -> wasVouchedFor ? null : "no answer yet";
-      case REFUSED -> wasVouchedFor ? null : peer.remark;
+      case REFUSED -> wasVouchedFor ? null : peer.remark + "; stop it if that lasts";
       case ABSENT -> wasVouchedFor || isInPlace ? null : peer.remark;
       case VOUCHED, OBJECTED -> null;
     };

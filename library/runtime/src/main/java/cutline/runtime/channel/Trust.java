@@ -85,7 +85,7 @@ public final class Trust {
       if (!isRival(witness)) {
         evidence.add(witness.evidence(peers.get(witness.name).outdatedReason()));
       } else if (witness.answer() != Answer.ABSENT) {
-        String cause = "already running with another store: check the database and the schema";
+        String cause = "already running with another store";
         evidence.add(new Evidence(witness.name, Answer.REFUSED, cause, true, false));
       }
     }
@@ -116,7 +116,7 @@ public final class Trust {
 
   /** Takes note of a hello that shows nothing wrong with either store. */
   void vouched(Peer peer, Hello hello, long now) {
-    // Two processes that both have the wrong store mustn't clear each other. Nor may a peer whose
+    // Two processes whose empty stores were both refused mustn't clear each other. Nor may a peer whose
     // hello doesn't say what it remembers, because it would accept an old copy sooner or later.
     if (hello.hasKnown() && (!hello.getOutdated() || hello.getKnown().getIncarnation() > 0)) {
       peers.setOutdatedReason(peer, null);

@@ -118,7 +118,7 @@ record Components<S, M>(
         restores,
         fetcher,
         trust,
-        new Questions(peers, hellos, trust),
+        new Questions(peers, hellos, trust, restores),
         new Handshakes(context, peers, starts, trust, hellos, restores),
         timers);
   }
@@ -156,6 +156,7 @@ record Components<S, M>(
   /** Continues the work that was in the store. Call this once, in the first step. */
   void resume(long now, StepClock clock) {
     handshakes.settle(now);
+    // Only an observed process can't put this off. That is a bank's, whose deliveries send nothing.
     undelivered.replay(() -> !trust.standing().mayConnect() || clock.isOutOfTime());
     events.reportStart();
     snapshots.abandonIfLarge();

@@ -25,9 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Information about a process, read from its store while no {@link Engine} is using the store. The
@@ -127,21 +125,6 @@ public record StoredProcess(
     return buffered.contains(StoreKey.PROCESS.key())
         ? Optional.of(process(buffered).getSystem())
         : Optional.empty();
-  }
-
-  /** Returns the peers that a store has ever been connected to. */
-  public static Set<String> knownPeers(Store store) throws Store.StoreException {
-    Set<String> known = new TreeSet<>();
-    new BufferedStore(store)
-        .scan(
-            StoreKey.PEER.key(),
-            SavedPeer.parser(),
-            (key, peer) -> {
-              if (peer.getIncarnation() > 0) {
-                known.add(StoreKey.PEER.rest(key));
-              }
-            });
-    return known;
   }
 
   /** If the store is new, keeps any process from using it until {@link #create} has filled it. */
