@@ -171,7 +171,8 @@ public final class SimulatedWorld {
       isCopyStarted = true;
       copy.start(plan.end() + WATCH_TIME);
     } else if (wrongStore != null) {
-      new WrongStoreFault(this, process(wrongStore.process()), wrongStore).run(plan.end() + WATCH_TIME);
+      new WrongStoreFault(this, process(wrongStore.process()), wrongStore)
+          .run(plan.end() + WATCH_TIME);
     }
   }
 

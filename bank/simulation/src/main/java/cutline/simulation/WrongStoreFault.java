@@ -37,7 +37,8 @@ final class WrongStoreFault {
 
     world.isCopyStarted = true;
     if (plan.stopsPeers()) {
-      act(() -> right.stream().filter(each -> !each.equals(original)).forEach(SimulatedProcess::stop));
+      act(() ->
+          right.stream().filter(each -> !each.equals(original)).forEach(SimulatedProcess::stop));
     }
     if (!plan.keepsOriginal()) {
       act(original::stop);
@@ -56,9 +57,11 @@ final class WrongStoreFault {
     world.processes.set(original.process(), original);
     act(() -> right.forEach(SimulatedProcess::startUnlessUp));
     for (SimulatedProcess process : right) {
-      if (!confirms(process) || !process.access().peers().stream().allMatch(PeerStatus::isConnected)) {
+      if (!confirms(process)
+          || !process.access().peers().stream().allMatch(PeerStatus::isConnected)) {
         throw Law.COMES_TO_REST.broken(
-            "%s is back on its own store, but %s is still cut off", original.name(), process.name());
+            "%s is back on its own store, but %s is still cut off",
+            original.name(), process.name());
       }
     }
     world.oracle.atRest();

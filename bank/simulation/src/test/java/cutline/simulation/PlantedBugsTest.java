@@ -80,7 +80,10 @@ class PlantedBugsTest {
     SENTENCES.put(Bug.DUPLICATE_MARKER_RECORDS_AGAIN, missing + "|" + late + "|" + erased + "part");
     SENTENCES.put(
         Bug.OUTBOX_COUNTED,
-        twice + "|" + inSnapshot + "[A-E] counted \\$\\d+ as in flight, but [A-E] sent it after .*");
+        twice
+            + "|"
+            + inSnapshot
+            + "[A-E] counted \\$\\d+ as in flight, but [A-E] sent it after .*");
     SENTENCES.put(
         Bug.WHITE_COUNT_OFF_BY_ONE,
         "the marker of snapshot "

@@ -108,7 +108,9 @@ class OnTheWireIT {
   void twoBranchesShareOneConnection() {
     // A starting branch's questions end with their answers. Any other answer accepts a connection.
     List<Integer> questions =
-        where(each -> each.frame().getHello().getQuestion()).stream().map(Seen::connection).toList();
+        where(each -> each.frame().getHello().getQuestion()).stream()
+            .map(Seen::connection)
+            .toList();
     assertThat(where(each -> questions.contains(each.connection())))
         .allMatch(each -> each.frame().hasHello() || each.frame().hasRefusal());
     assertThat(where(each -> !each.isToBranch() && each.frame().hasHello()))

@@ -46,9 +46,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All methods are thread-safe, but the application itself must not call them.
  *
- * <p>After a start, the node confirms nothing until its peers have vouched for its store; see {@link
- * NodeBuilder#start}. A request waits up to 10 seconds for that, in addition to any timeout of its
- * own, and is then refused with {@link Reason#PEER_OFFLINE}.
+ * <p>After a start, the node confirms nothing until its peers have vouched for its store; see
+ * {@link NodeBuilder#start}. A request waits up to 10 seconds for that, in addition to any timeout
+ * of its own, and is then refused with {@link Reason#PEER_OFFLINE}.
  *
  * <p>If a future fails with an {@link OutcomeUnknownException}, the request may or may not have
  * taken effect. After any other failure, nothing has changed: either the node has thrown a {@link
@@ -293,16 +293,14 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /**
    * Returns whether this node can commit calls, without waiting. It can't once it has stopped,
    * while it waits for its store, if its state is outdated, or until its peers have {@linkplain
-   * NodeBuilder#start vouched} for its store. A restore doesn't count as down. If the database goes silent, the node notices within 13 seconds.
+   * NodeBuilder#start vouched} for its store. A restore doesn't count as down. If the database goes
+   * silent, the node notices within 13 seconds.
    *
    * <p>Use this as a readiness check, not for liveness: restarting the process doesn't end an
    * outage of its database.
    */
   public boolean isUp() {
-    return !requests.hasEnded()
-        && !engine.isHalted()
-        && store.waitReason() == null
-        && isCurrent;
+    return !requests.hasEnded() && !engine.isHalted() && store.waitReason() == null && isCurrent;
   }
 
   /**

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 /**
  * Dials peers that may run at any of several addresses.
  *
- * <p>A dial fails only once all addresses have failed, because the node may then skip the peer. The next dial starts after the address that was last reached, because
- * a process that has been replaced may still accept connections.
+ * <p>A dial fails only once all addresses have failed, because the node may then skip the peer. The
+ * next dial starts after the address that was last reached, because a process that has been
+ * replaced may still accept connections.
  */
 final class PeerAddresses implements Transport {
 

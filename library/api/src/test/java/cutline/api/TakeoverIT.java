@@ -310,7 +310,8 @@ class TakeoverIT {
       assertThat(dump.exitValue()).as(dump.inputReader().readAllAsString()).isZero();
     }
     database = copy;
-    String balances = "SELECT sum(encode(value, 'escape')::int) FROM cutline_entry WHERE key = 'state'";
+    String balances =
+        "SELECT sum(encode(value, 'escape')::int) FROM cutline_entry WHERE key = 'state'";
     int inFlight = 200 - Integer.parseInt(sql(primary, copy, balances));
     try (var a = start("A");
         var _ = start("B")) {

@@ -36,8 +36,8 @@ final class Place {
   }
 
   /**
-   * A copy of the files doesn't keep the format file's change time, even over existing files. rsync skips
-   * that file because it never changes, but replaces the end mark, which gets another inode.
+   * A copy of the files doesn't keep the format file's change time, even over existing files. rsync
+   * skips that file because it never changes, but replaces the end mark, which gets another inode.
    */
   private static String identify(Path directory) throws IOException {
     Path format = directory.resolve(StoreDirectory.FORMAT);

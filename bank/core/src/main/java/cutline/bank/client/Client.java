@@ -114,8 +114,8 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Returns the clients that must still vouch for this one's store. Waits up to {@code timeout}
-   * for them, because after a start, they usually answer within moments.
+   * Returns the clients that must still vouch for this one's store. Waits up to {@code timeout} for
+   * them, because after a start, they usually answer within moments.
    */
   public CompletableFuture<List<String>> awaitedPeers(Duration timeout) {
     return node.request(_ -> true)

@@ -149,7 +149,9 @@ public final class BankApplication implements EngineApplication<BranchState, Tra
    * @return empty if the money is in flight; otherwise, why nothing was sent
    */
   public Optional<TransferRefusal> transfer(String to, long amount, Sender<Transfer> sender) {
-    return mistake(to, amount).or(() -> refusal(to, amount, sender)).or(() -> send(to, amount, sender));
+    return mistake(to, amount)
+        .or(() -> refusal(to, amount, sender))
+        .or(() -> send(to, amount, sender));
   }
 
   /**

@@ -354,7 +354,11 @@ public final class Planner {
     if (isChosen(Fault.COPY) && !hasCopy && random.nextInt(8) == 0) {
       operations.add(
           new Operation.WrongStore(
-              0, anyName(), random.nextInt(3) == 0, random.nextInt(3) == 0, random.nextInt(3) == 0));
+              0,
+              anyName(),
+              random.nextInt(3) == 0,
+              random.nextInt(3) == 0,
+              random.nextInt(3) == 0));
     }
   }
 

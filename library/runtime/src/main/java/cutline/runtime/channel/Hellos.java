@@ -172,7 +172,10 @@ public final class Hellos {
           refusal.getCode(),
           "%s refused a connection from %s (%s): %s"
               .formatted(
-                  context.name(), Untrusted.line(hello.getFrom()), session.remote(), refusal.getReason()));
+                  context.name(),
+                  Untrusted.line(hello.getFrom()),
+                  session.remote(),
+                  refusal.getReason()));
     }
   }
 

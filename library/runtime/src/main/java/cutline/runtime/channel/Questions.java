@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <i>question</i> is a hello on a connection of its own. The peer answers at once with its
  * hello, and the connection ends. Any process may ask any other, whichever of them dials for the
- * channels. The peer records nothing about the asker, so a process with the wrong store harms nobody by asking,
- * and two processes that are both still asking can vouch for each other.
+ * channels. The peer records nothing about the asker, so a process with the wrong store harms
+ * nobody by asking, and two processes that are both still asking can vouch for each other.
  *
  * <p>A running process keeps asking the peers that should dial it but don't, because they may be
  * connected to another process with its name.

@@ -47,11 +47,7 @@ public final class Trust {
   private boolean hasWarnedOfObjection;
 
   /** {@code earlier} is the object from before a restore; {@code null} after a start. */
-  public Trust(
-      NodeContext<?, ?> context,
-      PeerSet peers,
-      @Nullable Trust earlier,
-      long now) {
+  public Trust(NodeContext<?, ?> context, PeerSet peers, @Nullable Trust earlier, long now) {
     this.context = context;
     this.peers = peers;
     if (earlier == null) {
@@ -116,7 +112,8 @@ public final class Trust {
 
   /** Takes note of a hello that shows nothing wrong with either store. */
   void vouched(Peer peer, Hello hello, long now) {
-    // Two processes whose empty stores were both refused mustn't clear each other. Nor may a peer whose
+    // Two processes whose empty stores were both refused mustn't clear each other. Nor may a peer
+    // whose
     // hello doesn't say what it remembers, because it would accept an old copy sooner or later.
     if (hello.hasKnown() && (!hello.getOutdated() || hello.getKnown().getIncarnation() > 0)) {
       peers.setOutdatedReason(peer, null);

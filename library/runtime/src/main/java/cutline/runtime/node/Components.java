@@ -9,13 +9,13 @@ import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.Handshakes;
 import cutline.runtime.channel.Hellos;
 import cutline.runtime.channel.Incarnation;
+import cutline.runtime.channel.LocalProcess;
+import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Opening;
+import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Questions;
 import cutline.runtime.channel.Starts;
 import cutline.runtime.channel.Trust;
-import cutline.runtime.channel.LocalProcess;
-import cutline.runtime.channel.NodeContext;
-import cutline.runtime.channel.PeerSet;
 import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.keyed.KeyedStateFetcher;
@@ -64,10 +64,7 @@ record Components<S, M>(
    * @param earlier the components before a restore; {@code null} if the process has just started
    */
   static <S, M> Components<S, M> load(
-      NodeContext<S, M> context,
-      long nonce,
-      @Nullable Components<S, M> earlier,
-      long now)
+      NodeContext<S, M> context, long nonce, @Nullable Components<S, M> earlier, long now)
       throws Store.StoreException {
     LocalProcess local = LocalProcess.load(context);
     boolean acceptsLoss = earlier == null && local.isResumed() && context.store().hasAcceptedLoss();

@@ -3,8 +3,8 @@ package cutline.runtime.node;
 import static cutline.runtime.Invariant.check;
 
 import cutline.runtime.CallGuard;
-import cutline.runtime.EngineRefusedException;
 import cutline.runtime.EngineApplication;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.HaltCause;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.NodeConfig;
@@ -377,7 +377,10 @@ public final class Engine<S, M> {
     boolean hasApplicationChanged = components.invoker().save();
     boolean isUrgent =
         hasApplicationChanged || components.restores().isDecided() || ownerCheckAt <= now;
-    if (!isUrgent && peers.mayWait(now) && components.events().mayWait(now) && components.nextDial() > now) {
+    if (!isUrgent
+        && peers.mayWait(now)
+        && components.events().mayWait(now)
+        && components.nextDial() > now) {
       return false;
     }
     BufferedStore store = context.store();

@@ -40,7 +40,8 @@ final class Inboxes {
   private int overdueSteps;
   private StepClock clock = StepClock.NONE;
 
-  Inboxes(UndeliveredMessages<?> undelivered, Trust trust, BiConsumer<Peer, Mail.Numbered> handler) {
+  Inboxes(
+      UndeliveredMessages<?> undelivered, Trust trust, BiConsumer<Peer, Mail.Numbered> handler) {
     this.trust = trust;
     this.undelivered = undelivered;
     this.handler = handler;

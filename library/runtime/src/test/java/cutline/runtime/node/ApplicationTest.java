@@ -191,7 +191,13 @@ class ApplicationTest {
     NodeConfig config = NodeUnderTest.config("A", 1);
     Engine<State, Coins> engine =
         new Engine<>(
-            config, new Clockwork(), new PurseCodec(0), new MemoryStore(), (_, _) -> {}, listener, 0);
+            config,
+            new Clockwork(),
+            new PurseCodec(0),
+            new MemoryStore(),
+            (_, _) -> {},
+            listener,
+            0);
     engine.step(7);
     assertThat(ticks).isZero();
   }

@@ -28,10 +28,7 @@ class FencingTest extends HandshakeFixture {
     later.says(acknowledgement(0));
     assertThat(later.numbers()).containsExactly(1L);
     leave(later);
-    assertRefused(
-        a(greetingOfA()),
-        Code.FENCED,
-        SECOND);
+    assertRefused(a(greetingOfA()), Code.FENCED, SECOND);
   }
 
   /**
@@ -70,8 +67,7 @@ class FencingTest extends HandshakeFixture {
     NodeUnderTest later = b.restarted(NodeUnderTest.config("B", 2));
     PlayedPeer earlier = PlayedPeer.dials(later, "A");
     earlier.says(earlier.hello());
-    assertRefused(
-        earlier, Code.FENCED, SECOND);
+    assertRefused(earlier, Code.FENCED, SECOND);
   }
 
   @Test

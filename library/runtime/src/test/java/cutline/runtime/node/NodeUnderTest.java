@@ -190,8 +190,8 @@ final class NodeUnderTest {
   CompletableFuture<String> beginRequest() {
     return engine
         .request(_ -> "confirmed")
-        .exceptionally(failure ->
-            ((EngineRefusedException) failure).kind() + ": " + failure.getMessage());
+        .exceptionally(
+            failure -> ((EngineRefusedException) failure).kind() + ": " + failure.getMessage());
   }
 
   Optional<String> pay(String to, int amount) {

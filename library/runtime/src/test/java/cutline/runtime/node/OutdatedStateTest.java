@@ -6,7 +6,6 @@ import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.DialFailure;
 import cutline.runtime.PeerStatus;
 import cutline.runtime.Warning;
 import cutline.runtime.channel.Link;
@@ -71,8 +70,10 @@ class OutdatedStateTest extends HandshakeFixture {
     }
     assertThat(b.told.warnings)
         .containsExactly(
-            "B was started from an old copy of its state and has closed all connections: A has received 1 entries, but was sent only 0. " + WAY_OUT,
-            "B was started from an old copy of its state and has closed all connections: 1 entries from A were acknowledged, but only 0 were received. " + WAY_OUT);
+            "B was started from an old copy of its state and has closed all connections: A has received 1 entries, but was sent only 0. "
+                + WAY_OUT,
+            "B was started from an old copy of its state and has closed all connections: 1 entries from A were acknowledged, but only 0 were received. "
+                + WAY_OUT);
   }
 
   @Test
@@ -118,7 +119,8 @@ class OutdatedStateTest extends HandshakeFixture {
     for (long digest : new long[] {ofBoth + 1, ofFirst, 7}) {
       PlayedPeer peer = PlayedPeer.accepts(node, "B");
       peer.says(hello(peer.greeting().setReceived(2).setReceivedDigest(digest)));
-      assertThat(node.request()).contains("B has received entries that differ from those it was sent");
+      assertThat(node.request())
+          .contains("B has received entries that differ from those it was sent");
       node.step().after(Duration.ofSeconds(2));
     }
     PlayedPeer peer = PlayedPeer.accepts(node, "B");
