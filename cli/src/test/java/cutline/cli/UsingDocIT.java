@@ -205,8 +205,9 @@ class UsingDocIT {
       case "clients" -> {
         ClientBank.write(
             directory.resolve("config.json"), "\"interval\": \"1h\", \"delay\": \"5s\"");
-        start("client", "2");
-        start("client", "3").awaitErr("Client 2 is online\\.");
+        for (Program other : List.of(start("client", "2"), start("client", "3"))) {
+          other.awaitErr("Client \\d of 3 listening .*");
+        }
       }
       default -> throw new AssertionError("unknown setting: " + transcript.setting());
     }
