@@ -141,9 +141,7 @@ public final class Hellos {
             ? HelloVerdict.on(hello, peer)
             : new HelloVerdict.OtherEpoch();
     if (!(verdict instanceof HelloVerdict.Outdated) && starts.lacks(peer, hello.getKnown())) {
-      return new HelloVerdict.Outdated(
-          "%s remembers a start of %s that isn't in this store"
-              .formatted(peer.name(), context.name()));
+      return new HelloVerdict.Outdated(Starts.objection(peer.name(), context.name()));
     }
     restores.learn(hello);
     if (hello.getEpoch() > local.epoch() && !restores.isDecided()) {

@@ -125,11 +125,16 @@ public final class PeerSet implements Iterable<Peer> {
 
   /** Returns what to do about an outdated store, in sentences. */
   String wayOut() {
-    String act = context.store().howToAcceptLoss();
-    return wasStoreEmpty() || act.isEmpty()
-        ? "Start it with its earlier store, or else start all processes from a snapshot"
-        : "Put back the newest copy. If there is none, and only a start is missing: %s, and restart. If messages are missing, all processes must return to a snapshot"
-            .formatted(act);
+    if (wasStoreEmpty()) {
+      return "Start it with its earlier store. If that is lost, start anew from a saved snapshot";
+    }
+    boolean lacksOnlyStarts =
+        peers.stream().map(Peer::outdatedReason).allMatch(why -> why == null || Starts.isAbout(why));
+    return "Put back the newest copy. If there is none, "
+        + (lacksOnlyStarts
+            ? "accept the loss of what no peer has seen: %s, and restart"
+                .formatted(context.store().howToAcceptLoss())
+            : "start anew from a saved snapshot");
   }
 
   public void forgetObjections() {

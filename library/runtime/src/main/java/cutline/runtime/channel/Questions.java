@@ -36,7 +36,7 @@ public final class Questions implements Opening {
   public long nextAction() {
     long next = Long.MAX_VALUE;
     for (Witness witness : trust.witnesses()) {
-      next = Math.min(next, Math.min(witness.link.greetingDeadline(), askAt(witness)));
+      next = Math.min(next, Math.min(witness.link().greetingDeadline(), askAt(witness)));
     }
     return next;
   }
@@ -44,28 +44,28 @@ public final class Questions implements Opening {
   private long askAt(Witness witness) {
     boolean mayConnect = trust.standing().mayConnect();
     if (trust.isRival(witness)) {
-      return mayConnect ? Long.MAX_VALUE : witness.link.dialAt();
+      return mayConnect ? Long.MAX_VALUE : witness.link().dialAt();
     }
-    Link link = peers.get(witness.name).link();
+    Link link = peers.get(witness.name()).link();
     if (link.hasHello()) {
       return Long.MAX_VALUE;
     } else if (witness.hasStray() || (!mayConnect && !hasVouched(witness))) {
-      return witness.link.dialAt();
+      return witness.link().dialAt();
     }
     return mayConnect && link.dials() ? Long.MAX_VALUE : witness.refreshAt();
   }
 
   private boolean hasVouched(Witness witness) {
-    return witness.answer() == Answer.VOUCHED && peers.get(witness.name).outdatedReason() == null;
+    return witness.answer() == Answer.VOUCHED && peers.get(witness.name()).outdatedReason() == null;
   }
 
   /** Gives up on overdue questions, and asks those that are due. */
   public void ask(Transport transport, Mailbox mailbox, long now) {
     for (Witness witness : trust.witnesses()) {
-      witness.link.requireGreeting(now);
+      witness.link().requireGreeting(now);
       if (askAt(witness) <= now) {
-        witness.link.dialling();
-        transport.dial(witness.name, Session.dialer(mailbox, witness.name, true));
+        witness.link().dialling();
+        transport.dial(witness.name(), Session.dialer(mailbox, witness.name(), true));
       }
     }
   }
@@ -79,7 +79,7 @@ public final class Questions implements Opening {
   @Override
   public void dialFailed(String name, DialFailure failure, long now) {
     Witness witness = trust.witness(name);
-    witness.link.dialFailed(now);
+    witness.link().dialFailed(now);
     Peer peer = listen(witness, Answer.ABSENT, now);
     if (peer != null) {
       witness.heard(Answer.ABSENT, "can't be reached", now);
@@ -96,7 +96,7 @@ public final class Questions implements Opening {
       witness.heard(ifRival, "", now);
       return null;
     }
-    Peer peer = peers.get(witness.name);
+    Peer peer = peers.get(witness.name());
     return peer.link().hasHello() ? null : peer;
   }
 
@@ -140,7 +140,7 @@ public final class Questions implements Opening {
       boolean isOccupied = peer.isConnected() && peer.isOtherThan(question);
       hellos.sendLast(session, hellos.to(peer.name()).setOccupied(isOccupied));
       peer.link().isReachableAgain();
-      trust.witness(peer.name()).link.isReachableAgain();
+      trust.witness(peer.name()).link().isReachableAgain();
     }
   }
 
@@ -163,7 +163,7 @@ public final class Questions implements Opening {
     }
     String name = session.dialled();
     if (name != null) {
-      trust.witness(name).link.closed(session, true, now);
+      trust.witness(name).link().closed(session, true, now);
     }
   }
 }

@@ -19,6 +19,8 @@ import java.util.TreeMap;
  */
 public final class Starts {
 
+  private static final String MISSING = " that isn't in this store";
+
   private final BufferedStore store;
   private final Incarnation current;
   private final Map<String, Incarnation> lastMet = new TreeMap<>();
@@ -53,6 +55,15 @@ public final class Starts {
     Incarnation own = Objects.requireNonNull(lastMet.get(peer.name()));
     return known.getIncarnation() > own.counter()
         || (known.getIncarnation() == own.counter() && known.getNonce() != own.nonce());
+  }
+
+  static String objection(String peer, String self) {
+    return peer + " remembers a start of " + self + MISSING;
+  }
+
+  /** Returns whether a stored objection is only about a start, and not about entries. */
+  static boolean isAbout(String objection) {
+    return objection.endsWith(MISSING);
   }
 
   void meet(Peer peer) {

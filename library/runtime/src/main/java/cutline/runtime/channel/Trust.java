@@ -79,10 +79,10 @@ public final class Trust {
     List<Evidence> evidence = new ArrayList<>();
     for (Witness witness : witnesses.values()) {
       if (!isRival(witness)) {
-        evidence.add(witness.evidence(peers.get(witness.name).outdatedReason()));
+        evidence.add(witness.evidence(peers.get(witness.name()).outdatedReason()));
       } else if (witness.answer() != Answer.ABSENT) {
         String cause = "already running with another store";
-        evidence.add(new Evidence(witness.name, Answer.REFUSED, cause, true, false));
+        evidence.add(new Evidence(witness.name(), Answer.REFUSED, cause, true, false));
       }
     }
     standing = Standing.of(isInPlace, wasVouchedFor, evidence);
@@ -107,7 +107,7 @@ public final class Trust {
   }
 
   boolean isRival(Witness witness) {
-    return witness.name.equals(context.name());
+    return witness.name().equals(context.name());
   }
 
   /** Takes note of a hello that shows nothing wrong with either store. */
@@ -143,7 +143,11 @@ public final class Trust {
   }
 
   void objected(Peer peer, String reason, long now) {
-    if (!hasWarnedOfObjection || peers.outdatedReason() == null) {
+    boolean isNews = !hasWarnedOfObjection || peers.outdatedReason() == null;
+    witness(peer.name()).heard(Answer.REFUSED, reason, now);
+    peers.setOutdatedReason(peer, reason);
+    peers.forEach(peers::disconnect);
+    if (isNews) {
       hasWarnedOfObjection = true;
       context.warn(
           peers.wasStoreEmpty()
@@ -156,9 +160,6 @@ public final class Trust {
                   "%s was started from an old copy of its state and has closed all connections: %s. %s"
                       .formatted(context.name(), reason, peers.wayOut())));
     }
-    witness(peer.name()).heard(Answer.REFUSED, reason, now);
-    peers.setOutdatedReason(peer, reason);
-    peers.forEach(peers::disconnect);
   }
 
   /** Returns why the process can't confirm a request now. */
@@ -170,12 +171,14 @@ public final class Trust {
 
   private String whyWaiting() {
     String sentence = context.name() + " is waiting for " + standing.reason();
-    return isInPlace || standing.awaited().contains(context.name())
-        ? sentence
-        : sentence
-            + ". Its store is new or has moved, so it must meet every peer once: start them, or"
-            + " check the store's location. If a peer is gone for good, and this is the newest"
-            + " store: %s, and restart".formatted(context.store().howToTrust());
+    if (isInPlace || standing.awaited().contains(context.name())) {
+      return sentence;
+    } else if (peers.wasStoreEmpty()) {
+      return sentence
+          + ". Its store is new, so it must meet every peer once: start them. If it has run before, check the store's location";
+    }
+    return "%s. Its store was moved or repaired, so it must meet every peer once: start them. If one is gone for good, and this is the newest store: %s, and restart"
+        .formatted(sentence, context.store().howToTrust());
   }
 
   public long nextAction() {

@@ -17,10 +17,10 @@ final class Witness {
   /** A stray process that is still running dials several times in this many nanoseconds. */
   static final long STRAY_TIME = 4 * Link.MAX_REDIAL_DELAY;
 
-  final String name;
+  private final String name;
 
   /** Makes the connections for questions, whichever of the two processes dials for channels. */
-  final Link link = new Link(true);
+  private final Link link = new Link(true);
 
   /** The connection of a question that hasn't been answered yet, if any. */
   private @Nullable Session asked;
@@ -41,6 +41,14 @@ final class Witness {
     return objection == null
         ? new Evidence(name, answer, remark, hasMet, hasStray)
         : new Evidence(name, Answer.OBJECTED, objection, hasMet, hasStray);
+  }
+
+  String name() {
+    return name;
+  }
+
+  Link link() {
+    return link;
   }
 
   Answer answer() {

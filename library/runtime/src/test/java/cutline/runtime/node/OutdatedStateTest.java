@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class OutdatedStateTest extends HandshakeFixture {
 
   private static final String WAY_OUT =
-      "Put back the newest copy. If there is none, and only a start is missing: accept it, and restart. If messages are missing, all processes must return to a snapshot";
+      "Put back the newest copy. If there is none, start anew from a saved snapshot";
 
   @Test
   void aPeerThatHasLostAcknowledgedEntriesIsToldSo() {
@@ -91,7 +91,7 @@ class OutdatedStateTest extends HandshakeFixture {
     PlayedPeer.accepts(b, "C").says(refusal(Code.OUTDATED, "we have received more"));
     assertThat(b.told.warnings)
         .containsExactly(
-            "B was started with an empty store, but C knows it from before. Start it with its earlier store, or else start all processes from a snapshot");
+            "B was started with an empty store, but C knows it from before. Start it with its earlier store. If that is lost, start anew from a saved snapshot");
   }
 
   @Test

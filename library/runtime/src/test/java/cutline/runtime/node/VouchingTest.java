@@ -124,6 +124,7 @@ class VouchingTest {
   @ParameterizedTest
   @ValueSource(strings = {"A", "C"})
   void aMovedStoreMustMeetEveryPeerOnce(String peer) {
+    meetAll();
     start(store.moved());
     CompletableFuture<String> request = b.beginRequest();
     vouches(other(peer));
@@ -144,6 +145,13 @@ class VouchingTest {
     PlayedPeer.connected(b, peer);
     assertThat(b.request()).isEqualTo("confirmed");
     assertThat(store.isInPlace()).isTrue();
+  }
+
+  @Test
+  void nobodyIsAdvisedToTrustAnEmptyStore() {
+    start(new FragileStore().moved());
+    b.after(Trust.WAIT_TIMEOUT);
+    assertThat(b.told.warnings).singleElement().asString().endsWith("check the store's location");
   }
 
   @Test
@@ -229,7 +237,7 @@ class VouchingTest {
 
     start(refused.withAcceptedLoss());
     answers("A", hello -> remembering(7, 77).apply(hello).setAcknowledged(1).setSent(1));
-    assertThat(b.request()).contains("1 entries from A were acknowledged");
+    assertThat(b.request()).contains("1 entries from A were acknowledged").doesNotContain("accept it");
 
     start(refused.withAcceptedLoss());
     answers("A", remembering(7, 77));
