@@ -47,9 +47,9 @@ public interface Context<M> {
    * {@code size()} counts its entries. To go backwards, take the range first and then reverse it,
    * because a range of the {@code reversed()} map scans from the end.
    *
-   * <p>Reading a value that the codec can't decode throws an {@link IllegalStateException}. You can
-   * still list, replace and remove such an entry. Then {@code put} and {@code remove} return {@code
-   * null}, and the node logs an error.
+   * <p>If the codec can't decode a value, every method that returns or uses it throws an {@link
+   * IllegalStateException}, including {@code put} and {@code remove}. To delete such an entry, use
+   * {@code keySet().remove} or {@code clear}, which decode nothing.
    *
    * @param name distinguishes this map from the node's other maps; 1 to 64 ASCII characters without
    *     spaces, and not {@code cutline.timers}

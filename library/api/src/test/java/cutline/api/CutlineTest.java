@@ -107,7 +107,7 @@ class CutlineTest {
   }
 
   @Test
-  void anUnreadableEntryCanBeListedReplacedAndRemoved() throws Exception {
+  void anUnreadableEntryCanBeListedAndDeletedByItsKey() throws Exception {
     try (var node = counter().start()) {
       Map<String, String> words = Map.of("a", "one", "b", "two", "c", "three");
       node.run((_, context) -> context.keyedState("m", String.class).putAll(words)).join();
@@ -116,8 +116,9 @@ class CutlineTest {
                 Map<String, Long> map = context.keyedState("m", Long.class);
                 assertThatThrownBy(() -> map.merge("a", 1L, Long::sum))
                     .hasMessageContaining("'m a'");
+                assertThatThrownBy(() -> map.put("a", 1L)).hasMessageContaining("'m a'");
+                map.keySet().removeAll(List.of("a", "b"));
                 map.put("a", 1L);
-                map.remove("b");
                 assertThat(map.keySet()).containsExactly("a", "c");
                 assertThat(map).hasSize(2).extractingByKey("a").isEqualTo(1L);
                 map.clear();

@@ -16,6 +16,25 @@ public interface MessageCodec<S, M> {
     return false;
   }
 
+  /**
+   * Checks the state after each call to the application, so that an exception can undo the call.
+   * Without the round-trip check, the state is encoded only at the commit, which is too late.
+   */
+  default void checkState(S state) {}
+
+  /**
+   * Returns whether a keyed value is certainly still what {@code bytes} hold, so that it needs no
+   * check. Comparing encodings isn't enough for a codec that might leave out a field.
+   */
+  default <V> boolean isEncodedAs(V value, Class<V> type, byte[] bytes) {
+    return false;
+  }
+
+  /** Returns the codec for the round-trip check, which may trust the bytes that it decodes. */
+  default MessageCodec<S, M> forOwnBytes() {
+    return this;
+  }
+
   /** Encodes a message. The result must not be larger than 60 KiB. */
   byte[] encodeMessage(M message);
 

@@ -87,15 +87,10 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     this.machine = machine;
     this.events = events;
     this.keyed = keyed;
-    this.maps = new KeyedMaps(keyed, context.codec(), guard, this::overwritten);
+    this.maps = new KeyedMaps(keyed, context.codec(), guard);
     for (int receiver : context.topology().outgoing(context.self())) {
       receivers.put(context.topology().name(receiver), peers.get(receiver));
     }
-  }
-
-  private void overwritten(Exception unreadable) {
-    context.afterCommit(
-        () -> context.listener().failed("an unreadable entry was replaced or removed", unreadable));
   }
 
   public void at(long time) {
@@ -165,6 +160,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     if (captured == null) {
       throw new IllegalArgumentException("a state can't be null");
     }
+    context.codec().checkState(captured);
     byte[] current =
         context.codec().skipsRoundTripCheck() ? encoded : context.codec().encodeState(captured);
     maps.apply();

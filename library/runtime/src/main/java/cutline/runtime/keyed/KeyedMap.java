@@ -65,17 +65,33 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
     if (!isInRange(Objects.requireNonNull(key, "a key can't be null"))) {
       throw outsideRange(key);
     }
-    return maps.set(name, KeyedState.key(name, key), type, value);
+    String whole = KeyedState.key(name, key);
+    V before = maps.get(whole, type);
+    maps.set(name, whole, type, value);
+    return before;
   }
 
   @Override
   public @Nullable V remove(Object key) {
-    return containsKey(key) ? maps.set(name, whole(key), type, null) : null;
+    V before = get(key);
+    delete(key);
+    return before;
+  }
+
+  /** Removes an entry without reading it, and returns whether there was one. */
+  private boolean delete(Object key) {
+    boolean isPresent = containsKey(key);
+    if (isPresent) {
+      maps.set(name, whole(key), type, null);
+    }
+    return isPresent;
   }
 
   @Override
   public void clear() {
-    keySet().clear();
+    for (String key = keyAfter(null); key != null; key = keyAfter(key)) {
+      delete(key);
+    }
   }
 
   @Override
@@ -157,7 +173,7 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
             .formatted(key, name, from, to == null ? "" : " to '" + to + "'"));
   }
 
-  /** Decodes no values, so that an application can list entries that can't be read. */
+  /** Decodes no values, so that an application can list and delete entries that can't be read. */
   @Override
   public Set<String> keySet() {
     return each(key -> key, this::containsKey, key -> key);
@@ -199,11 +215,12 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
       // The inherited remove and removeAll would scan the map or the argument for each element.
       @Override
       public boolean remove(Object element) {
-        boolean isPresent = contains(element);
-        if (isPresent) {
-          KeyedMap.this.remove(keyOf.apply(element));
-        }
-        return isPresent;
+        return contains(element) && delete(keyOf.apply(element));
+      }
+
+      @Override
+      public void clear() {
+        elements.clear();
       }
 
       @Override
@@ -254,6 +271,11 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
     }
 
     @Override
+    public void clear() {
+      KeyedMap.this.clear();
+    }
+
+    @Override
     public Spliterator<E> spliterator() {
       return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.ORDERED);
     }
@@ -261,7 +283,8 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
     @Override
     public Iterator<E> iterator() {
       return new Iterator<>() {
-        private @Nullable String last; // The last key returned, if any.
+        private @Nullable String last; // The last key visited, if any.
+        private @Nullable String removable; // The same, unless its value couldn't be read.
 
         @Override
         public boolean hasNext() {
@@ -271,15 +294,17 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
         @Override
         public E next() {
           last = present(keyAfter(last));
-          return forKey.apply(last);
+          removable = null;
+          E element = forKey.apply(last);
+          removable = last;
+          return element;
         }
 
         @Override
         public void remove() {
-          if (last == null || !containsKey(last)) {
+          if (removable == null || !delete(removable)) {
             throw new IllegalStateException("call next before remove");
           }
-          KeyedMap.this.remove(last);
         }
       };
     }

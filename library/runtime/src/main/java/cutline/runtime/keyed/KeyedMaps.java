@@ -4,13 +4,14 @@ import cutline.runtime.CallGuard;
 import cutline.runtime.DueTime;
 import cutline.runtime.MalformedException;
 import cutline.runtime.MessageCodec;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,6 @@ public final class KeyedMaps {
   private final KeyedState state;
   private final MessageCodec<?, ?> codec;
   private final CallGuard guard;
-  private final Consumer<Exception> overwritten;
 
   /** The values that the current call may have changed; {@code null} for a removed entry. */
   private Map<String, @Nullable Value<?>> touched = new LinkedHashMap<>();
@@ -36,27 +36,17 @@ public final class KeyedMaps {
    */
   private @Nullable Value<?> lastDecoded;
 
-  /** Why the last unreadable entry that the current call has overwritten couldn't be read. */
-  private @Nullable Exception unreadable;
+  private byte[] lastDecodedBytes = {};
 
   /**
-   * @param asRead the value's encoding when it was read, which may be less exact than the stored
-   *     one; {@code null} if unknown
+   * @param isPut whether the call has put the value, rather than only read it
    */
-  @SuppressWarnings("ArrayRecordComponent") // Values are never compared.
-  private record Value<V>(V value, Class<V> type, byte @Nullable [] asRead) {
-    byte[] encode(MessageCodec<?, ?> codec) {
-      return codec.encodeValue(value, type);
-    }
-  }
+  private record Value<V>(V value, Class<V> type, boolean isPut) {}
 
-  /** {@code overwritten} is told once per call that replaces or removes unreadable entries. */
-  public KeyedMaps(
-      KeyedState state,
-      MessageCodec<?, ?> codec,
-      CallGuard guard,
-      Consumer<Exception> overwritten) {
-    this.overwritten = overwritten;
+  @SuppressWarnings("ArrayRecordComponent") // Changes are never compared.
+  private record Change(String key, byte @Nullable [] bytes) {}
+
+  public KeyedMaps(KeyedState state, MessageCodec<?, ?> codec, CallGuard guard) {
     this.state = state;
     this.codec = codec;
     this.guard = guard;
@@ -77,8 +67,8 @@ public final class KeyedMaps {
   public Map<String, @Nullable Object> changes() {
     Map<String, @Nullable Object> changes = new LinkedHashMap<>();
     touched.forEach((key, value) -> {
-      byte[] before = value == null || value.asRead() == null ? state.get(key) : value.asRead();
-      if (!Arrays.equals(before, value == null ? null : value.encode(codec))) {
+      byte[] bytes = value == null ? null : encodeIfChanged(key, value);
+      if ((value == null || bytes != null) && !Arrays.equals(bytes, state.get(key))) {
         changes.put(key, value == null ? null : value.value());
       }
     });
@@ -90,25 +80,39 @@ public final class KeyedMaps {
     if (touched.isEmpty()) {
       return;
     }
-    byte[] @Nullable [] encoded = new byte[touched.size()][];
-    int index = 0;
-    for (Map.Entry<String, @Nullable Value<?>> each : touched.entrySet()) {
-      Value<?> value = each.getValue();
-      encoded[index++] =
-          value == null ? null : KeyedState.requireFit(each.getKey(), value.encode(codec));
-    }
-    index = 0;
-    for (Map.Entry<String, @Nullable Value<?>> each : touched.entrySet()) {
-      Value<?> value = each.getValue();
-      byte[] bytes = encoded[index++];
-      if (value == null || !Arrays.equals(bytes, value.asRead())) {
-        state.set(each.getKey(), bytes);
+    List<Change> changes = new ArrayList<>();
+    touched.forEach((key, value) -> {
+      byte[] bytes = value == null ? null : encodeIfChanged(key, value);
+      if (value == null || bytes != null) {
+        changes.add(new Change(key, bytes));
       }
-    }
-    if (unreadable != null) {
-      overwritten.accept(unreadable);
-    }
+    });
+    changes.forEach(change -> state.set(change.key(), change.bytes()));
     endCall();
+  }
+
+  /** Returns {@code null} if the call has only read the value, so that its bytes stay. */
+  private <V> byte @Nullable [] encodeIfChanged(String key, Value<V> held) {
+    byte[] stored = held.isPut() ? null : state.get(key);
+    if (stored != null && codec.isEncodedAs(held.value(), held.type(), stored)) {
+      return null;
+    }
+    // The copy is needed because the codec may reuse its buffer.
+    byte[] bytes = codec.encodeValue(held.value(), held.type()).clone();
+    if (stored != null && (Arrays.equals(bytes, stored) || isAsRead(key, held, stored, bytes))) {
+      return null;
+    }
+    return KeyedState.requireFit(key, bytes);
+  }
+
+  /**
+   * Recognizes an unchanged value whose {@code stored} bytes are from an earlier version. Its
+   * {@code current} encoding counts, too, because it shows the order of a set or a map.
+   */
+  private <V> boolean isAsRead(String key, Value<V> held, byte[] stored, byte[] current) {
+    V asRead = decode(key, stored, held.type());
+    return Values.isSame(asRead, held.value())
+        && Arrays.equals(current, codec.encodeValue(asRead, held.type()));
   }
 
   public void discard() {
@@ -120,7 +124,6 @@ public final class KeyedMaps {
     // A new map is faster than clear(), which takes time proportional to the capacity.
     touched = new LinkedHashMap<>();
     growth.clear();
-    unreadable = null;
   }
 
   // The methods below take and return whole keys, which start with the name of their map.
@@ -152,42 +155,38 @@ public final class KeyedMaps {
     }
     if (lastDecoded != null
         && lastDecoded.type() == type
-        && Arrays.equals(lastDecoded.asRead(), bytes)) {
+        && Arrays.equals(lastDecodedBytes, bytes)) {
       return type.cast(lastDecoded.value());
     }
+    Value<V> read = new Value<>(decode(key, bytes, type), type, false);
+    if (Values.isImmutable(read.value())) {
+      lastDecoded = read;
+      lastDecodedBytes = bytes;
+    } else {
+      touched.put(key, read);
+    }
+    return read.value();
+  }
+
+  private <V> V decode(String key, byte[] bytes, Class<V> type) {
     try {
-      V value = codec.decodeValue(bytes.clone(), type); // The codec may overwrite its input.
-      if (Values.isImmutable(value)) {
-        lastDecoded = new Value<>(value, type, bytes);
-      } else {
-        byte[] asRead = codec.skipsRoundTripCheck() ? null : codec.encodeValue(value, type);
-        touched.put(key, new Value<>(value, type, asRead));
-      }
-      return value;
+      return codec.decodeValue(bytes.clone(), type); // The codec may overwrite its input.
     } catch (MalformedException e) {
       throw new IllegalStateException(
-          "the entry '%s' can't be read: %s".formatted(key, e.getMessage()), e);
+          ("the entry '%s' can't be read (%s): use the version that wrote it, or delete it with"
+                  + " keySet().remove")
+              .formatted(key, e.getMessage()),
+          e);
     }
   }
 
-  /**
-   * Replaces an entry, or removes it if {@code value} is {@code null}. Returns its earlier value;
-   * {@code null} if it had none, or that can't be read.
-   */
-  <V> @Nullable V set(String name, String key, Class<V> type, @Nullable V value) {
-    guard.requireCall();
-    V before = null;
-    try {
-      before = get(key, type);
-    } catch (IllegalStateException e) {
-      unreadable = e;
-    }
-    boolean wasPresent = before != null || contains(key);
-    touched.put(key, value == null ? null : new Value<>(type.cast(value), type, null));
+  /** Replaces an entry without reading it, or removes it if {@code value} is {@code null}. */
+  <V> void set(String name, String key, Class<V> type, @Nullable V value) {
+    boolean wasPresent = contains(key);
+    touched.put(key, value == null ? null : new Value<>(type.cast(value), type, true));
     if (wasPresent != (value != null)) {
       state.list(key, value != null);
       growth.merge(name, wasPresent ? -1 : 1, Integer::sum);
     }
-    return before;
   }
 }

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * from the original, encoding throws an {@link IllegalArgumentException}. Exceptions thrown while
  * decoding become {@link MalformedException}s. Timers bypass the application's codec.
  */
-final class CheckedCodec<S, M> implements MessageCodec<S, M> {
+public final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   private final MessageCodec<S, M> codec;
+  private final MessageCodec<S, M> readBack;
   private final boolean skipsRoundTripCheck;
 
   /** The state that was encoded last, if it is immutable; otherwise {@code null}. */
@@ -22,8 +23,10 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 
   private byte[] lastEncoded = {};
 
-  CheckedCodec(MessageCodec<S, M> codec) {
+  /** Wraps a codec. The result must be used by only one thread at a time. */
+  public CheckedCodec(MessageCodec<S, M> codec) {
     this.codec = codec;
+    readBack = codec.forOwnBytes();
     skipsRoundTripCheck = codec.skipsRoundTripCheck();
   }
 
@@ -33,8 +36,22 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
   }
 
   @Override
+  public void checkState(S state) {
+    codec.checkState(state);
+  }
+
+  @Override
+  public <V> boolean isEncodedAs(V value, Class<V> type, byte[] bytes) {
+    try {
+      return codec.isEncodedAs(value, type, bytes);
+    } catch (RuntimeException | StackOverflowError | LinkageError e) {
+      return false; // encodeValue says what is wrong.
+    }
+  }
+
+  @Override
   public byte[] encodeMessage(M message) {
-    return encode("a message", message, codec::encodeMessage, codec::decodeMessage);
+    return encode("a message", message, codec::encodeMessage, readBack::decodeMessage);
   }
 
   @Override
@@ -48,7 +65,7 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
       return codec.encodeState(state);
     }
     if (lastState == null || !Values.isSame(lastState, state)) {
-      lastEncoded = encode("a state", state, codec::encodeState, codec::decodeState);
+      lastEncoded = encode("a state", state, codec::encodeState, readBack::decodeState);
       lastState = Values.isImmutable(state) ? state : null;
     }
     return lastEncoded;
@@ -68,7 +85,7 @@ final class CheckedCodec<S, M> implements MessageCodec<S, M> {
         "a value",
         value,
         each -> codec.encodeValue(each, type),
-        bytes -> codec.decodeValue(bytes, type));
+        bytes -> readBack.decodeValue(bytes, type));
   }
 
   @Override

@@ -66,7 +66,7 @@ class KeyedMapTest {
       CallGuard guard = new CallGuard();
       guard.admit(Thread.currentThread());
       KeyedState state = new KeyedState(store, new Cuts(store, 16, _ -> {}));
-      KeyedMaps maps = new KeyedMaps(state, new Texts(), guard, _ -> {});
+      KeyedMaps maps = new KeyedMaps(state, new Texts(), guard);
       List.of("boo", "book!").forEach(name -> maps.map(name, String.class).put("", "neighbor"));
       return maps;
     } catch (Store.StoreException e) {

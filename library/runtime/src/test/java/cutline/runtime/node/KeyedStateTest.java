@@ -20,6 +20,7 @@ import cutline.runtime.wire.KeyedEntries;
 import java.time.Duration;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyedStateTest {
 
@@ -57,12 +59,18 @@ class KeyedStateTest {
     int encodings;
     int decodings;
     boolean skipsRoundTripCheck;
+    boolean recognizesItsBytes;
     UnaryOperator<String> onRead = text -> text;
     String state = "state";
 
     @Override
     public boolean skipsRoundTripCheck() {
       return skipsRoundTripCheck;
+    }
+
+    @Override
+    public <V> boolean isEncodedAs(V value, Class<V> type, byte[] bytes) {
+      return recognizesItsBytes && Arrays.equals(encodeValue(value, type), bytes);
     }
 
     @Override
@@ -415,22 +423,21 @@ class KeyedStateTest {
     assertThat(entries()).isEmpty();
   }
 
-  /** Otherwise, an entry from another version of the application would stay forever. */
   @Test
-  void anUnreadableEntryCanBeReplacedOrRemovedButNotSilently() {
-    change(map -> map.putAll(Map.of("a", "old", "b", "old")));
-    codec.onRead = text -> text.replace("old", "unreadable");
-    change(map -> {
-      assertThat(map.put("a", "new")).isNull();
-      assertThat(map.remove("b")).isNull();
-      assertThat(map).hasSize(1);
-    });
-    assertThat(entries()).isEqualTo(Map.of("a", "new"));
-    assertThat(failures).containsExactly("an unreadable entry was replaced or removed");
+  void aScanDecodesEachValueOnceAndChecksOnlyThoseThatChange() {
+    change(map -> map.putAll(Map.of("a", "1", "b", "2", "c", "3")));
+    codec.recognizesItsBytes = true;
+    codec.decodings = 0;
+    call(access -> List.copyOf(access.keyedState("book", Note.class).values()).get(1).append("0"));
+    assertThat(codec.decodings).as("the change is read back, and compared").isEqualTo(3 + 2);
+    assertThat(entries()).isEqualTo(Map.of("a", "1", "b", "20", "c", "3"));
   }
 
-  @Test
-  void readingAMutableValueKeepsWhatItsTypeCannotHold() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readingAMutableValueKeepsWhatItsTypeCannotHold(boolean skipsRoundTripCheck) {
+    codec.skipsRoundTripCheck = skipsRoundTripCheck;
+    engine = start();
     change(map -> map.put("a", "known, and unknown"));
     codec.onRead = text -> text.replace(", and unknown", "");
     call(access -> access.keyedState("book", Note.class).values().iterator().next());
