@@ -1,5 +1,6 @@
 package cutline.runtime;
 
+import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param id identifies the message until the process restarts or is restored; never reused
  * @param from the name of the sender
  * @param message {@code null} if the message can't be decoded
+ * @param bytes the message as its sender has encoded it
  * @param reason why the last attempt to deliver the message failed
  */
-public record BlockedMessage<M>(String id, String from, @Nullable M message, String reason) {}
+public record BlockedMessage<M>(
+    String id, String from, @Nullable M message, ByteString bytes, String reason) {}

@@ -253,8 +253,8 @@ public final class UndeliveredMessages<M> {
   public List<BlockedMessage<M>> list() {
     List<BlockedMessage<M>> all = new ArrayList<>();
     blocked.forEach((from, reason) -> {
-      M message = decoded(queue(from).element().arrival()).message();
-      all.add(new BlockedMessage<>(firstId(from), from, message, reason));
+      ArrivedMessage<M> first = decoded(queue(from).element().arrival());
+      all.add(new BlockedMessage<>(firstId(from), from, first.message(), first.bytes(), reason));
     });
     return all;
   }

@@ -73,9 +73,8 @@ class BlockedChannelTest {
     assertThat(receipts).isEmpty();
     assertThat(node.access().blockedMessages())
         .last()
-        .isEqualTo(
-            new BlockedMessage<>(
-                "1.3", "C", new Coins(1, 1, 0), "java.lang.IllegalStateException: broken"));
+        .extracting("id", "from", "message", "reason")
+        .containsExactly("1.3", "C", new Coins(1, 1, 0), "java.lang.IllegalStateException: broken");
     assertThatThrownBy(() -> node.access().retry("1.3")).hasMessageContaining("stays blocked");
     assertThatThrownBy(() -> node.access().drop("1.4")).hasMessageStartingWith("no message with");
 
