@@ -21,16 +21,14 @@ public final class Scoreboard implements Application<Totals, News> {
   public void deliver(String from, News news, Context<News> context) {
     switch (news.getKindCase()) {
       case RESULT -> add(news.getResult(), context);
-      // A later version has sent a kind that this one doesn't know. Returning would lose the
-      // message for good. The exception makes it wait until this node runs that version, too.
-      default -> throw new IllegalStateException("unknown news from " + from);
+      // A kind that only a later version knows never gets here: it waits for that version.
+      case KIND_NOT_SET -> throw new IllegalStateException("empty news from " + from);
     }
   }
 
   private static void add(Result result, Context<News> context) {
     var players = context.keyedState("players", Player.class);
     Player before = players.getOrDefault(result.getPlayer(), Player.getDefaultInstance());
-    // Unlike newBuilder(), toBuilder() keeps the fields that a later version may have added.
     players.put(
         result.getPlayer(),
         before.toBuilder()

@@ -18,7 +18,7 @@ class ScoreboardTest {
   }
 
   @Test
-  void unknownNewsStaysInFlight() {
+  void emptyNewsStaysInFlight() {
     var system = new TestSystem<>(Scoreboard.CODEC);
     system.tolerateExceptions();
     var arena = system.add("arena", Scoreboard::new);

@@ -9,6 +9,10 @@ import java.io.IOException;
  * copy differs from the original, the call to the application that produced the value is undone.
  * The node compares records, arrays and collections by their content, and anything else with {@code
  * equals}.
+ *
+ * <p>A codec should decode only what it understands completely, and otherwise throw an {@link
+ * IOException}, as {@link #json} and {@link #protobuf} do. The call then fails, the channel is
+ * blocked, or the node doesn't start, and the bytes stay as they are.
  */
 public interface Codec<S, M> {
 
@@ -24,8 +28,10 @@ public interface Codec<S, M> {
    *       BigDecimal}, {@code UUID}, {@code URI} and the values of {@code java.time}.
    * </ul>
    *
-   * <p>JSON with a field that the record lacks can't be decoded, unless the field is {@code null}.
-   * Of Jackson's annotations, only those for subtypes and {@code @JsonAlias} are allowed.
+   * <p>JSON can't be decoded if that would lose or change any of it: for example, a field that the
+   * record lacks (unless it is {@code null}), or a number that doesn't fit. A missing field becomes
+   * {@code null}, zero or {@code false}. An enum is stored by its name. Of Jackson's annotations,
+   * only those for subtypes and {@code @JsonAlias} are allowed.
    *
    * @throws IllegalArgumentException if {@code state} or {@code message} is or contains any other
    *     type. The type of a keyed value is checked when a call first reads or writes such a value
@@ -41,10 +47,10 @@ public interface Codec<S, M> {
    * be a string, a {@code Boolean}, a boxed number, a {@code BigInteger} or a {@code BigDecimal}.
    * Any other type gets an {@link IllegalArgumentException} when a call first writes such a value.
    *
-   * <p>Values keep the fields that their class doesn't know, as long as you change them with {@code
-   * toBuilder()}. Messages can be nested 100 levels deep, and states and keyed values 200. Values
-   * are decoded again after encoding only if their type, or that of the state, contains itself or a
-   * required field.
+   * <p>Bytes can't be decoded if they have a field, a {@code oneof} case or an enum value that the
+   * class doesn't know, or a value that doesn't fit its field. A value that has such content, or a
+   * string that isn't valid Unicode, can't be encoded. Messages can be nested 100 levels deep, and
+   * states and keyed values 200. A node checks all this without decoding what it has encoded.
    *
    * <p>This codec and {@link #json} refuse each other's bytes. To change from one to the other, see
    * {@link GlobalSnapshot#convert}.

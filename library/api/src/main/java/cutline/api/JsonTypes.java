@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Member;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.type.TypeFactory;
 
@@ -49,20 +51,42 @@ final class JsonTypes {
 
   private final Set<JavaType> seen = new HashSet<>();
 
+  private final Set<String> aliases = new HashSet<>();
+  private final List<Enum<?>> constants = new ArrayList<>();
+  private boolean hasMap;
+
   private JsonTypes() {}
 
-  /** Returns the type, or throws an {@link IllegalArgumentException} that says what to change. */
-  static <T> Class<T> require(Class<T> type) {
-    new JsonTypes().check(TYPES.constructType(type), type.getSimpleName());
-    return type;
+  /** Inspects a type, or throws an {@link IllegalArgumentException} that says what to change. */
+  static JsonTypes of(Class<?> type) {
+    JsonTypes found = new JsonTypes();
+    found.check(TYPES.constructType(type), type.getSimpleName());
+    return found;
+  }
+
+  /** Returns the other names of fields, constants and subtypes, and the fields' own names. */
+  Set<String> aliases() {
+    return aliases;
+  }
+
+  /** Returns the constants of all enums that a value can contain. */
+  List<Enum<?>> constants() {
+    return constants;
+  }
+
+  boolean hasMap() {
+    return hasMap;
   }
 
   private void check(JavaType type, String path) {
     Class<?> raw = type.getRawClass();
-    if (isPlain(raw) || !seen.add(type)) {
+    if ((isPlain(raw) && !raw.isEnum()) || !seen.add(type)) {
       return;
     }
-    if (raw.isRecord()) {
+    if (raw.isEnum()) {
+      constants.addAll(List.of((Enum<?>[]) raw.getEnumConstants()));
+      List.of(raw.getDeclaredFields()).forEach(this::noteAliases);
+    } else if (raw.isRecord()) {
       checkAnnotations(raw, path);
       checkRecord(type, path);
     } else if (raw.isInterface() && raw.isSealed()) {
@@ -76,14 +100,22 @@ final class JsonTypes {
       check(type.containedTypeOrUnknown(0), path);
     } else if (raw.isArray() || (type.isContainerType() && raw.getName().startsWith("java."))) {
       check(type.getContentType(), path);
-      if (type.isMapLikeType() && !isPlain(type.getKeyType().getRawClass())) {
-        throw refusal(path, type.getKeyType().getRawClass(), "can't be a key: use a plain value");
+      if (type.isMapLikeType()) {
+        hasMap = true;
+        checkKey(type.getKeyType(), path);
       }
     } else if (raw == Object.class) {
       throw refusal(path, raw, "could be anything: declare the full type in a record");
     } else {
       throw refusal(path, raw, "is not a record, sealed interface, collection or plain value");
     }
+  }
+
+  private void checkKey(JavaType type, String path) {
+    if (!isPlain(type.getRawClass())) {
+      throw refusal(path, type.getRawClass(), "can't be a key: use a plain value");
+    }
+    check(type, path);
   }
 
   private void checkRecord(JavaType type, String path) {
@@ -95,11 +127,12 @@ final class JsonTypes {
   }
 
   /** Many of Jackson's annotations drop a stored field without an error. */
-  private static void checkAnnotations(Class<?> type, String path) {
+  private void checkAnnotations(Class<?> type, String path) {
     List<AnnotatedElement> elements = new ArrayList<>(List.of(type));
     elements.addAll(List.of(type.getDeclaredFields()));
     elements.addAll(List.of(type.getDeclaredMethods()));
     for (AnnotatedElement element : elements) {
+      noteAliases(element);
       for (Annotation annotation : element.getAnnotations()) {
         Class<?> kind = annotation.annotationType();
         if (kind.isAnnotationPresent(JacksonAnnotation.class) && !HARMLESS.contains(kind)) {
@@ -111,6 +144,22 @@ final class JsonTypes {
       }
     }
     List.of(type.getInterfaces()).forEach(each -> checkAnnotations(each, path));
+  }
+
+  private void noteAliases(AnnotatedElement element) {
+    for (JsonAlias alias : element.getAnnotationsByType(JsonAlias.class)) {
+      aliases.addAll(List.of(alias.value()));
+      if (element instanceof Member member) {
+        aliases.add(member.getName());
+      }
+    }
+    for (JsonSubTypes subtypes : element.getAnnotationsByType(JsonSubTypes.class)) {
+      for (JsonSubTypes.Type subtype : subtypes.value()) {
+        Stream.concat(Stream.of(subtype.name()), Stream.of(subtype.names()))
+            .filter(name -> !name.isEmpty())
+            .forEach(aliases::add);
+      }
+    }
   }
 
   private static boolean isPlain(Class<?> type) {

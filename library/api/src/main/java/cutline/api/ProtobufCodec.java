@@ -7,22 +7,24 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import cutline.api.internal.Shortcuts;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The codec that {@link Codec#protobuf} returns. Protocol Buffers can parse foreign bytes without
  * an error, so each value starts with a byte that no JSON starts with.
  */
-final class ProtobufCodec<S, M> implements Codec<S, M> {
+final class ProtobufCodec<S, M> implements Shortcuts.SelfChecking<S, M> {
 
   /** The first byte of a generated class. Its usual encoding follows. */
   private static final byte MESSAGE = 1;
@@ -38,10 +40,13 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
   /** Parsing a number takes quadratic time. */
   private static final int MAX_DIGITS = 1_000;
 
+  /** How Java prints a number. Other texts, such as "007", were strings. */
+  private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?(E[+-]?\\d+)?");
+
   private static final Map<Class<?>, Function<String, ?>> TEXT_PARSERS =
       Map.of(
           String.class, text -> text,
-          Boolean.class, ProtobufCodec::parseBoolean,
+          Boolean.class, Boolean::valueOf,
           Byte.class, Byte::valueOf,
           Short.class, Short::valueOf,
           Integer.class, Integer::valueOf,
@@ -53,21 +58,22 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
 
   /** The encoding of one type. */
   private interface Format {
-    byte[] write(Object value, int maxNesting) throws IOException;
+    /** Fails if the value wouldn't be read back as it is. {@code checked} has passed before. */
+    void check(Object value, @Nullable Object checked, int maxNesting) throws IOException;
+
+    byte[] write(Object value);
 
     Object read(byte[] bytes, int maxNesting) throws IOException;
   }
 
   private final Class<S> state;
   private final Class<M> message;
-  private final boolean skipsRoundTripCheck;
   private final Map<Class<?>, Format> formats = new ConcurrentHashMap<>();
 
   ProtobufCodec(Class<S> state, Class<M> message) {
     this.state = state;
     this.message = message;
-    // Without the check, the node encodes its state only at the commit, too late to undo a call.
-    this.skipsRoundTripCheck = !Generated.of(state).canBeInvalid();
+    formats.put(state, Generated.of(state));
     formats.put(message, Generated.of(message));
   }
 
@@ -82,11 +88,6 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
         finding
             + "; to change the codec, start a new system from a saved snapshot, after"
             + " GlobalSnapshot.convert, and withKeyedState for each map");
-  }
-
-  @Override
-  public boolean skipsRoundTripCheck() {
-    return skipsRoundTripCheck;
   }
 
   @Override
@@ -114,9 +115,24 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
     return encode(value, type, MAX_STORED_NESTING);
   }
 
+  @Override
+  public void checkState(S value, @Nullable S checked) {
+    check(value, checked, state, MAX_STORED_NESTING);
+  }
+
+  @Override
+  public byte[] encodeCheckedState(S value) {
+    return format(state).write(value);
+  }
+
   private <V> byte[] encode(V value, Class<V> type, int maxNesting) {
+    check(value, null, type, maxNesting);
+    return format(type).write(value);
+  }
+
+  private <V> void check(V value, @Nullable V checked, Class<V> type, int maxNesting) {
     try {
-      return format(type).write(type.cast(value), maxNesting);
+      format(type).check(type.cast(value), checked, maxNesting);
     } catch (StackOverflowError e) {
       throw new IllegalArgumentException(
           "the nesting of this %s is too deep".formatted(type.getSimpleName()), e);
@@ -156,29 +172,24 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
     return format;
   }
 
-  /** {@link Boolean#valueOf} would read any other text as {@code false}. */
-  private static Boolean parseBoolean(String text) {
-    if (!text.equals("true") && !text.equals("false")) {
-      throw new IllegalArgumentException();
-    }
-    return Boolean.valueOf(text);
-  }
-
   private record Text(Function<String, ?> parser, int maxLength) implements Format {
 
     @Override
-    public byte[] write(Object value, int maxNesting) throws IOException {
-      String text = (char) TEXT + value.toString();
-      byte[] bytes = text.getBytes(UTF_8);
-      if (!new String(bytes, UTF_8).equals(text)) {
+    public void check(Object value, @Nullable Object checked, int maxNesting) throws IOException {
+      String text = value.toString();
+      if (!new String(text.getBytes(UTF_8), UTF_8).equals(text)) {
         throw new IOException("it isn't valid Unicode");
       }
-      requireLength(bytes);
-      return bytes;
+      requireLength(text.length());
     }
 
-    private void requireLength(byte[] bytes) throws IOException {
-      if (bytes.length - 1 > maxLength) {
+    @Override
+    public byte[] write(Object value) {
+      return ((char) TEXT + value.toString()).getBytes(UTF_8);
+    }
+
+    private void requireLength(int length) throws IOException {
+      if (length > maxLength) {
         throw new IOException("it has more than %d digits".formatted(maxLength));
       }
     }
@@ -188,23 +199,33 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
       if (bytes[0] != TEXT) {
         throw new IOException("it is a generated class");
       }
-      requireLength(bytes);
-      ByteBuffer text = ByteBuffer.wrap(bytes).position(1);
+      requireLength(bytes.length - 1);
+      String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes).position(1)).toString();
       try {
-        return parser.apply(UTF_8.newDecoder().decode(text).toString());
+        Object value = parser.apply(text);
+        if (!text.equals(value.toString()) && !isSameNumber(text, value.toString())) {
+          throw new IOException("reading would change it to " + value);
+        }
+        return value;
       } catch (IllegalArgumentException e) {
         throw new IOException("it is a string, or another type of plain value", e);
       }
     }
+
+    private static boolean isSameNumber(String stored, String read) {
+      return NUMBER.matcher(stored).matches()
+          && new BigDecimal(stored).compareTo(new BigDecimal(read)) == 0;
+    }
   }
 
-  private record Generated(Message prototype, boolean canBeInvalid) implements Format {
+  private record Generated(Message prototype, ProtobufValues values) implements Format {
 
     static Generated of(Class<?> type) {
       String refusal = "Codec.protobuf can't store " + type.getSimpleName();
       try {
         if (type.getMethod("getDefaultInstance").invoke(null) instanceof Message prototype) {
-          return new Generated(prototype, canBeInvalid(prototype.getDescriptorForType()));
+          requireNoExtensions(prototype.getDescriptorForType(), new HashSet<>());
+          return new Generated(prototype, new ProtobufValues());
         }
       } catch (NoSuchMethodException e) {
         // Refused below, like a class for the lite runtime.
@@ -217,47 +238,39 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
               + " state, a number, a Boolean or a string");
     }
 
-    /**
-     * Returns whether a value of this type can lack a required field, or be nested too deeply. In
-     * practice, only a type that contains itself can exceed that limit.
-     */
-    private static boolean canBeInvalid(Descriptor type) {
-      boolean hasRequiredField = false;
-      Set<Descriptor> level = Set.of(type);
-      for (int depth = 0; depth <= MAX_NESTING && !level.isEmpty(); depth++) {
-        level.forEach(Generated::requireNoExtensions);
-        List<FieldDescriptor> fields =
-            level.stream().flatMap(each -> each.getFields().stream()).toList();
-        hasRequiredField |= fields.stream().anyMatch(FieldDescriptor::isRequired);
-        level =
-            fields.stream()
-                .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
-                .map(FieldDescriptor::getMessageType)
-                .collect(Collectors.toSet());
-      }
-      return hasRequiredField || !level.isEmpty();
-    }
-
     /** Without a registry, an extension would be read back as if it weren't set. */
-    private static void requireNoExtensions(Descriptor type) {
+    private static void requireNoExtensions(Descriptor type, Set<Descriptor> seen) {
       if (type.isExtendable()) {
         throw new IllegalArgumentException(
             "Codec.protobuf can't store %s, which allows extensions: use ordinary fields"
                 .formatted(type.getName()));
       }
+      for (FieldDescriptor field : type.getFields()) {
+        boolean isMessage = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+        if (isMessage && seen.add(field.getMessageType())) {
+          requireNoExtensions(field.getMessageType(), seen);
+        }
+      }
     }
 
     @Override
-    public byte[] write(Object value, int maxNesting) throws IOException {
+    public void check(Object value, @Nullable Object checked, int maxNesting) throws IOException {
       Message message = (Message) value;
+      values.requireReadable(message, (Message) checked, maxNesting);
       if (!message.isInitialized()) {
         throw new IOException("it lacks " + message.getInitializationErrorString());
       }
+    }
+
+    @Override
+    public byte[] write(Object value) {
+      Message message = (Message) value;
       byte[] bytes = new byte[1 + message.getSerializedSize()];
       bytes[0] = MESSAGE;
-      message.writeTo(CodedOutputStream.newInstance(bytes, 1, bytes.length - 1));
-      if (canBeInvalid) {
-        read(bytes, maxNesting); // Otherwise, the node could store a value that it can't read.
+      try {
+        message.writeTo(CodedOutputStream.newInstance(bytes, 1, bytes.length - 1));
+      } catch (IOException e) {
+        throw new AssertionError("the array has the message's size", e);
       }
       return bytes;
     }
@@ -271,6 +284,8 @@ final class ProtobufCodec<S, M> implements Codec<S, M> {
       in.setRecursionLimit(maxNesting);
       Message message = prototype.getParserForType().parseFrom(in);
       in.checkLastTagWas(0);
+      ProtobufBytes.requireUnderstood(
+          CodedInputStream.newInstance(bytes, 1, bytes.length - 1), message.getDescriptorForType());
       return message;
     }
   }

@@ -7,12 +7,29 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileOptions;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.ListValue;
 import com.google.protobuf.Message;
+import com.google.protobuf.Struct;
+import com.google.protobuf.TextFormat;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.Value;
 import cutline.api.Parcels.Box;
+import cutline.api.Parcels.Crate;
 import cutline.api.Parcels.Label;
 import cutline.api.Parcels.NewParcel;
 import cutline.api.Parcels.OldParcel;
+import cutline.api.Versions.AsMap;
+import cutline.api.Versions.AsPair;
+import cutline.api.Versions.AsPairs;
+import cutline.api.Versions.AsString;
+import cutline.api.Versions.AsTwoColors;
+import cutline.api.Versions.Catalog;
+import cutline.api.internal.Adapters;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -96,34 +113,117 @@ class ProtobufCodecTest {
     return NewParcel.newBuilder().setCrates(crates).setNote(note).build();
   }
 
-  private static OldParcel plusOne(OldParcel parcel) {
-    return parcel.toBuilder().setCrates(parcel.getCrates() + 1).build();
+  @Test
+  void aNewFieldWaitsUntilTheNodeHasDeclaredIt() throws IOException {
+    var b = nodes.start("B", new Depot<>(parcel(0)), OLD);
+    var a = nodes.start("A", new Depot<>(parcel(0, "")), NEW);
+    NewParcel first = NewParcel.newBuilder().setCrates(1).build();
+    a.run((_, context) -> context.send("B", first)).join();
+    a.run((_, context) -> context.send("B", parcel(2, "fragile"))).join();
+    assertThat(a.snapshot(TIMEOUT).join().states()).containsEntry("B", first);
+    assertThat(b.blockedChannels().join().getFirst().reason()).contains("OldParcel has no field 2");
+
+    nodes.start("B", new Depot<>(parcel(0, "")), NEW);
+    assertThat(a.snapshot(TIMEOUT).join().states()).containsEntry("B", parcel(2, "fragile"));
+    assertThatIOException()
+        .isThrownBy(() -> nodes.start("B", new Depot<>(parcel(0)), OLD))
+        .withMessageContainingAll("no field 2", "start the version that wrote it");
+  }
+
+  /** Returns catalogs that wouldn't be read back, each with the field that is to blame. */
+  private static Map<String, Catalog> invalid(Catalog valid) {
+    String cut = "tea🍵".substring(0, 4);
+    var unknown = UnknownFieldSet.newBuilder().mergeVarintField(99, 1).build();
+    return Map.of(
+        "Catalog.title", valid.toBuilder().setTitle(cut).build(),
+        "Catalog.tags", valid.toBuilder().setTags(0, cut).build(),
+        "PricesEntry.key", valid.toBuilder().putPrices(cut, "").build(),
+        "PricesEntry.value", valid.toBuilder().putPrices("tea", cut).build(),
+        "AsString.value", valid.toBuilder().setPicture(AsString.newBuilder().setValue(cut)).build(),
+        "number 7", valid.toBuilder().setColor(AsTwoColors.newBuilder().setValueValue(7)).build(),
+        "no field 99", valid.toBuilder().setUnknownFields(unknown).build());
   }
 
   @Test
-  void aNewFieldSurvivesAnOldNode() throws IOException {
-    nodes
-        .start("B", new Depot<>(parcel(0, "")), NEW)
-        .run((_, context) ->
-            context.keyedState("shelf", NewParcel.class).put("tea", parcel(1, "dry")))
-        .join();
-    var old =
-        new Depot<OldParcel>(
-            parcel(0),
-            (parcel, context) -> {
-              context.keyedState("shelf", OldParcel.class).replaceAll((_, each) -> plusOne(each));
-              context.send("A", plusOne(parcel));
-            });
-    nodes.start("B", old, OLD);
-    var a = nodes.start("A", new Depot<>(parcel(0, "")), NEW);
-    a.run((_, context) -> context.send("B", parcel(10, "fragile"))).join();
+  void aValueThatWouldNotBeReadBackUndoesOnlyItsOwnCall() throws IOException {
+    Catalog section =
+        Catalog.newBuilder().setTitle("? 🍵 \ufffd").addTags("hot").putPrices("tea", "3").build();
+    Catalog valid = Catalog.newBuilder().addSections(section).build();
+    var codec = Codec.protobuf(Catalog.class, Catalog.class);
+    var a = nodes.start("A", new Depot<>(valid), codec);
+    invalid(section)
+        .forEach((field, wrong) -> {
+          Catalog nested = valid.toBuilder().setSections(0, wrong).build();
+          var calls =
+              List.of(
+                  a.run((depot, _) -> depot.last = nested),
+                  a.run((_, context) -> context.send("B", nested)),
+                  a.run((_, context) -> context.keyedState("m", Catalog.class).put("k", nested)));
+          a.run((depot, _) -> depot.last = depot.last.toBuilder().addTags(field).build()).join();
+          calls.forEach(call -> assertThatThrownBy(call::join).hasMessageContaining(field));
+        });
+    Catalog kept = nodes.start("A", new Depot<>(valid), codec).call((d, _) -> d.last).join();
+    assertThat(kept.getSectionsList()).containsExactly(section);
+    assertThat(kept.getTagsList()).hasSameElementsAs(invalid(section).keySet());
+  }
 
-    a.snapshot(TIMEOUT).join(); // The answer arrives before B's marker.
-    var snapshot = a.snapshot(TIMEOUT).join();
-    assertThat(snapshot.states())
-        .isEqualTo(Map.of("A", parcel(11, "fragile"), "B", parcel(10, "fragile")));
-    assertThat(snapshot.keyedState("B", "shelf", NewParcel.class))
-        .isEqualTo(Map.of("tea", parcel(2, "dry")));
+  @Test
+  void aProto2StringMustNotHideOtherBytes() {
+    ByteString latin1 = ByteString.copyFrom(new byte[] {(byte) 0xE9});
+    Label label = Label.newBuilder().setAddressBytes(latin1).build();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> copy(label, Label.class))
+        .withMessageContaining("Label.address isn't valid Unicode");
+    byte[] bytes = OLD.encodeValue(BytesValue.of(latin1), BytesValue.class);
+    assertThatIOException().isThrownBy(() -> OLD.decodeValue(bytes, Label.class));
+  }
+
+  @Test
+  void otherKindsOfFieldsComeBack() throws IOException {
+    ByteString seal = ByteString.copyFromUtf8("wax");
+    Crate crate =
+        Crate.newBuilder().setWidth(-1).setSeal(seal).setOffset(Integer.MIN_VALUE).build();
+    assertThat(copy(crate, Crate.class)).isEqualTo(crate);
+  }
+
+  /** The type is built here, because the code that protoc generates for a group has warnings. */
+  @Test
+  void aGroupIsCheckedLikeAMessage() throws Exception {
+    String schema =
+        """
+        message_type { name: "G" field { name: "g" number: 1 type: TYPE_GROUP type_name: "G" } }
+        """;
+    var file = TextFormat.parse(schema, FileDescriptorProto.class);
+    var type = FileDescriptor.buildFrom(file, new FileDescriptor[0]).findMessageTypeByName("G");
+    byte[] twoLevels = {0x0b, 0x0b, 0x0c, 0x0c};
+    ProtobufBytes.requireUnderstood(CodedInputStream.newInstance(twoLevels), type);
+    var withUnknownField = CodedInputStream.newInstance(new byte[] {0x0b, 0x10, 1, 0x0c});
+    assertThatIOException()
+        .isThrownBy(() -> ProtobufBytes.requireUnderstood(withUnknownField, type))
+        .withMessage("G has no field 2");
+  }
+
+  @Test
+  void aListThatHasAKeyTwiceIsNoMap() {
+    AsPair pair = AsPair.newBuilder().setValue(1).build();
+    byte[] bytes =
+        OLD.encodeValue(AsPairs.newBuilder().addValue(pair).addValue(pair).build(), AsPairs.class);
+    assertThatIOException()
+        .isThrownBy(() -> OLD.decodeValue(bytes, AsMap.class))
+        .withMessageContaining("AsMap.value has a key twice");
+  }
+
+  /** The parser counts a map's entry as a level, so the check before writing must, too. */
+  @Test
+  void theDeepestMapThatCanBeWrittenCanBeRead() throws IOException {
+    var codec = Codec.protobuf(Value.class, Value.class);
+    Value value = Value.newBuilder().setListValue(ListValue.getDefaultInstance()).build();
+    for (int levels = 1; levels < 100; levels += 3) {
+      value = Value.newBuilder().setStructValue(Struct.newBuilder().putFields("k", value)).build();
+    }
+    assertThat(codec.decodeMessage(codec.encodeMessage(value))).isEqualTo(value);
+    Value deeper = Value.newBuilder().setListValue(ListValue.newBuilder().addValues(value)).build();
+    assertThatIllegalArgumentException().isThrownBy(() -> codec.encodeMessage(deeper));
   }
 
   @Test
@@ -304,6 +404,12 @@ class ProtobufCodecTest {
     assertThatThrownBy(a.run((depot, _) -> depot.last = nested(201))::join)
         .hasMessageContaining("nesting");
     assertThat(a.call((depot, _) -> depot.last).join()).isEqualTo(nested(1));
-    assertThat(OLD.skipsRoundTripCheck()).isTrue();
+  }
+
+  /** A codec that delegates to this one lacks its check of the state, so it needs the node's. */
+  @Test
+  void onlyTheCodecItselfSkipsTheRoundTripCheck() {
+    assertThat(Adapters.toRuntime(OLD).skipsRoundTripCheck()).isTrue();
+    assertThat(OLD.skipsRoundTripCheck()).isFalse();
   }
 }

@@ -6,6 +6,8 @@ import cutline.api.Codec;
 import cutline.api.Context;
 import cutline.api.RefusedException;
 import cutline.api.RefusedException.Reason;
+import cutline.api.internal.Shortcuts.Rewriting;
+import cutline.api.internal.Shortcuts.SelfChecking;
 import cutline.runtime.BlockedMessage;
 import cutline.runtime.DueTime;
 import cutline.runtime.EngineApplication;
@@ -17,9 +19,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between the API's types and the runtime's, so that users never depend on the runtime.
@@ -66,10 +70,31 @@ public final class Adapters {
 
   /** Returns a codec that reports invalid bytes as the runtime expects. */
   public static <S, M> MessageCodec<S, M> toRuntime(Codec<S, M> codec) {
+    SelfChecking<S, M> checker = codec instanceof SelfChecking<S, M> own ? own : null;
     return new MessageCodec<>() {
+      private @Nullable S checked;
+
       @Override
       public boolean skipsRoundTripCheck() {
-        return codec.skipsRoundTripCheck();
+        return checker != null || codec.skipsRoundTripCheck();
+      }
+
+      @Override
+      public void checkState(S state) {
+        if (checker != null) {
+          checker.checkState(state, checked);
+          checked = state;
+        }
+      }
+
+      @Override
+      public <V> boolean isEncodedAs(V value, Class<V> type, byte[] bytes) {
+        return codec instanceof Rewriting<S, M> own && own.isEncodedAs(value, type, bytes);
+      }
+
+      @Override
+      public MessageCodec<S, M> forOwnBytes() {
+        return codec instanceof Rewriting<S, M> own ? toRuntime(own.forOwnBytes()) : this;
       }
 
       @Override
@@ -84,7 +109,8 @@ public final class Adapters {
 
       @Override
       public byte[] encodeState(S state) {
-        return codec.encodeState(state);
+        checkState(state);
+        return checker == null ? codec.encodeState(state) : checker.encodeCheckedState(state);
       }
 
       @Override
@@ -168,6 +194,17 @@ public final class Adapters {
   /** Returns the channel that a message blocks. */
   public static <M> BlockedChannel<M> toApi(BlockedMessage<M> first) {
     return new BlockedChannel<>(first.from(), first.id(), first.message(), first.reason());
+  }
+
+  /** Returns the bytes of the message with this id, or throws a {@link RefusedException}. */
+  public static byte[] bytesOf(String id, List<? extends BlockedMessage<?>> blocked) {
+    return blocked.stream()
+        .filter(each -> each.id().equals(id))
+        .map(each -> each.bytes().toByteArray())
+        .findFirst()
+        .orElseThrow(() ->
+            new RefusedException(
+                Reason.NOT_FOUND, "no message with the id %s is blocked".formatted(id)));
   }
 
   /** Unwraps a request's failure, and converts the runtime's refusals. */
