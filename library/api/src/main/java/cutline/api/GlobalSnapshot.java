@@ -61,7 +61,8 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
 
   /**
    * Returns a snapshot in which one of a process's maps is replaced with these values. If the
-   * process isn't in this snapshot, it joins with this map and the application's initial state.
+   * process isn't in this snapshot, it joins with this map and the application's initial state. If
+   * messages to the process are in flight, it must keep all its keys, or {@link #save} fails.
    *
    * @throws IllegalArgumentException if the name, a key or a value isn't allowed in keyed state
    */
@@ -78,13 +79,14 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
 
   /**
    * Returns a snapshot in which a process has left, and another has taken over its state, its keyed
-   * state, its timers and its messages. If both have a timer with the same key, the earlier one
-   * wins. The heir receives the messages that were in flight to the leaving process, and counts as
-   * the sender of those that were in flight from it. So the heir may receive messages from itself.
+   * state, its timers and its messages. The heir receives the messages that were in flight to the
+   * leaving process, and counts as the sender of those that were in flight from it. So the heir may
+   * receive messages from itself.
    *
    * @param merge combines the heir's state (the first argument) with that of the leaving process
    * @throws IllegalArgumentException if these aren't two processes in this snapshot, or if both
-   *     have the same key in a map; combine such entries first, with {@link #withKeyedState}
+   *     have the same key in a map or for a timer; combine those first, with {@link
+   *     #withKeyedState} or {@link #withTimers}
    */
   GlobalSnapshot<S, M> without(String leaving, String heir, BinaryOperator<S> merge);
 
@@ -100,6 +102,12 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
   /**
    * Writes this snapshot to a file, and waits until the file is on disk. An existing file is
    * replaced atomically, so a crash leaves either the old or the new snapshot.
+   *
+   * @throws IllegalStateException if edits have taken keys or timers from a process while messages
+   *     to it are in flight, because those messages may need them. An heir must have those of the
+   *     process whose messages it receives. Edit a snapshot without such messages instead
+   * @throws IllegalArgumentException if the codec can't encode a state or a message, and read it
+   *     back
    */
   void save(Path file) throws IOException;
 

@@ -233,7 +233,9 @@ class NewSystemTest {
     a.run((_, context) ->
             context.keyedState("p", BigDecimal[].class).put("k", exact.toArray(BigDecimal[]::new)))
         .join();
-    a.call((_, context) -> context.keyedState("p", double[].class).get("k")).join();
+    assertThatThrownBy(
+            a.call((_, context) -> context.keyedState("p", double[].class).get("k"))::join)
+        .hasMessageContainingAll("'p k'", "at /0");
     assertThat(a.call((_, context) -> context.keyedState("p", BigDecimal[].class).get("k")).join())
         .containsExactlyElementsOf(exact);
   }
@@ -329,13 +331,12 @@ class NewSystemTest {
   }
 
   @Test
-  void anHeirStartsWithTheEarlierOfTwoTimers() throws Exception {
-    Map.of(a, List.of("x", "y"), b, List.of("y", "x"))
-        .forEach((node, keys) ->
+  void anHeirStartsWithTheTimersOfBoth() throws Exception {
+    Map.of(a, "x", b, "y")
+        .forEach((node, key) ->
             node.run(
                     (_, context) -> {
-                      context.setTimer(keys.getFirst(), Instant.MIN);
-                      context.setTimer(keys.getLast(), Instant.MAX);
+                      context.setTimer(key, Instant.MIN);
                       context.keyedState("savings", Long.class).clear();
                     })
                 .join());

@@ -7,8 +7,10 @@ import cutline.api.GlobalSnapshot;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.DueTime;
+import cutline.runtime.MessageCodec;
 import cutline.runtime.TaggedId;
 import cutline.runtime.Untrusted;
+import cutline.runtime.node.CheckedCodec;
 import cutline.runtime.node.StoredProcess;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.KeyedEntries;
@@ -21,10 +23,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,10 +38,6 @@ import java.util.function.Function;
 
 /** The only implementation of {@link GlobalSnapshot}. */
 public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
-
-  private static final BinaryOperator<ByteString> EARLIER_TIMER =
-      BinaryOperator.minBy(
-          Comparator.comparingLong(due -> DueTime.decode(due.toByteArray()).nanos()));
 
   private final TaggedId id;
   private final Codec<S, M> codec;
@@ -51,12 +50,28 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
    */
   private final SortedMap<String, ByteString> entries;
 
+  /**
+   * Like {@link #entries}, but before any edit, so it has the keys that a message to a process may
+   * refer to. An heir's include those that it has inherited.
+   */
+  private final SortedMap<String, ByteString> expected;
+
   SnapshotContent(
       TaggedId id,
       Codec<S, M> codec,
       SortedMap<String, S> states,
       SortedMap<Channel, List<M>> channels,
       SortedMap<String, ByteString> entries) {
+    this(id, codec, states, channels, entries, entries);
+  }
+
+  private SnapshotContent(
+      TaggedId id,
+      Codec<S, M> codec,
+      SortedMap<String, S> states,
+      SortedMap<Channel, List<M>> channels,
+      SortedMap<String, ByteString> entries,
+      SortedMap<String, ByteString> expected) {
     this.id = id;
     this.codec = codec;
     this.states = Collections.unmodifiableSortedMap(states);
@@ -64,6 +79,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     copies.replaceAll((channel, messages) -> List.copyOf(messages));
     this.channels = Collections.unmodifiableSortedMap(copies);
     this.entries = entries;
+    this.expected = expected;
   }
 
   @Override
@@ -105,7 +121,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
   @Override
   public SortedSet<String> keyedStateNames(String process) {
     SortedSet<String> names = new TreeSet<>();
-    forEachEntry(process, entry -> names.add(entry.getKey().split(" ", 2)[0]));
+    forEachEntry(entries, process, entry -> names.add(entry.getKey().split(" ", 2)[0]));
     names.remove(DueTime.MAP);
     return names;
   }
@@ -129,6 +145,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
   private SortedMap<String, ByteString> entriesOf(String process, String prefix) {
     SortedMap<String, ByteString> values = new TreeMap<>();
     forEachEntry(
+        entries,
         process,
         entry -> {
           if (entry.getKey().startsWith(prefix)) {
@@ -138,8 +155,9 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     return values;
   }
 
-  private void forEachEntry(String process, Consumer<KeyedEntry> visitor) {
-    ByteString encoded = entries.get(process);
+  private void forEachEntry(
+      Map<String, ByteString> source, String process, Consumer<KeyedEntry> visitor) {
+    ByteString encoded = source.get(process);
     if (encoded == null) {
       throw new IllegalArgumentException(process + " is not one of " + states.keySet());
     }
@@ -165,9 +183,15 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
   public <V> GlobalSnapshot<S, M> withKeyedState(
       String process, String name, Class<V> type, Map<String, V> values) {
     DueTime.requireOtherMap(name);
-    var changed = withMap(process, name, values, value -> codec.encodeValue(value, type));
-    changed.keyedState(process, name, type); // Fails if a value can't be read back.
+    MessageCodec<S, M> checked = checkedCodec();
+    var changed = withMap(process, name, values, value -> checked.encodeValue(value, type));
+    changed.keyedState(process, name, type); // Fails even if the codec skips the round-trip check.
     return changed;
+  }
+
+  /** Returns a codec that refuses what a node would refuse to store. */
+  private MessageCodec<S, M> checkedCodec() {
+    return new CheckedCodec<>(Adapters.toRuntime(codec));
   }
 
   @Override
@@ -185,7 +209,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
       KeyedEntry entry = StoredProcess.entry(name, key, encoder.apply(value));
       own.put(entry.getKey(), entry.getValue());
     });
-    return new SnapshotContent<>(id, codec, states, channels, entriesWith(process, own));
+    return new SnapshotContent<>(id, codec, states, channels, entriesWith(process, own), expected);
   }
 
   @Override
@@ -199,14 +223,21 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     }
     SortedMap<String, ByteString> inherited = entriesOf(heir, "");
     for (Map.Entry<String, ByteString> entry : entriesOf(leaving, "").entrySet()) {
-      if (DueTime.isTimer(entry.getKey())) {
-        inherited.merge(entry.getKey(), entry.getValue(), EARLIER_TIMER);
-      } else if (inherited.put(entry.getKey(), entry.getValue()) != null) {
+      if (inherited.put(entry.getKey(), entry.getValue()) != null) {
         throw new IllegalArgumentException(
-            "%s and %s both have the entry '%s': combine their entries first, with withKeyedState"
-                .formatted(leaving, heir, entry.getKey()));
+            "%s and %s both have the %s: combine the two first, with %s"
+                .formatted(
+                    leaving,
+                    heir,
+                    describe(entry.getKey()),
+                    DueTime.isTimer(entry.getKey()) ? "withTimers" : "withKeyedState"));
       }
     }
+    // The messages to the leaving process look for its keys at the heir.
+    SortedMap<String, ByteString> newExpected = new TreeMap<>(expected);
+    ByteString handedOver = (awaitsMessages(leaving) ? expected : entries).get(leaving);
+    newExpected.merge(heir, Objects.requireNonNull(handedOver), ByteString::concat);
+    newExpected.remove(leaving);
     SortedMap<String, ByteString> newEntries = entriesWith(heir, inherited);
     newEntries.remove(leaving);
     SortedMap<String, S> newStates = new TreeMap<>(states);
@@ -220,7 +251,37 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
                 new Channel(renamed.apply(old.from()), renamed.apply(old.to())),
                 unused -> new ArrayList<>())
             .addAll(messages));
-    return new SnapshotContent<>(id, codec, newStates, newChannels, newEntries);
+    return new SnapshotContent<>(id, codec, newStates, newChannels, newEntries, newExpected);
+  }
+
+  private static String describe(String entry) {
+    return DueTime.isTimer(entry)
+        ? "timer '%s'".formatted(entry.substring(DueTime.MAP.length() + 1))
+        : "entry '%s'".formatted(entry);
+  }
+
+  private boolean awaitsMessages(String process) {
+    return inFlight().stream().anyMatch(each -> each.to().equals(process));
+  }
+
+  /** A message goes to its old receiver, which would create a key again that has moved. */
+  private void requireExpectedKeys(String process) {
+    if (!awaitsMessages(process) || Objects.equals(expected.get(process), entries.get(process))) {
+      return;
+    }
+    Set<String> keys = new HashSet<>();
+    forEachEntry(entries, process, entry -> keys.add(entry.getKey()));
+    forEachEntry(
+        expected,
+        process,
+        entry -> {
+          if (!keys.contains(entry.getKey())) {
+            throw new IllegalStateException(
+                ("messages to %s are in flight, but it would lack the %s: stop your own work,"
+                        + " repeat the snapshot until inFlight() is empty, and edit that one")
+                    .formatted(process, describe(entry.getKey())));
+          }
+        });
   }
 
   @Override
@@ -231,11 +292,12 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     SortedMap<Channel, List<N>> newChannels = new TreeMap<>();
     channels.forEach((channel, messages) ->
         newChannels.put(channel, messages.stream().map(newMessage).toList()));
-    return new SnapshotContent<>(id, newCodec, newStates, newChannels, entries);
+    return new SnapshotContent<>(id, newCodec, newStates, newChannels, entries, expected);
   }
 
   @Override
   public void save(Path file) throws IOException {
+    states.keySet().forEach(this::requireExpectedKeys);
     SnapshotFile.Builder content =
         SnapshotFile.newBuilder().setSnapshot(id.id().toString()).setTag(id.tag());
     entries.forEach((process, keyed) -> {
@@ -249,12 +311,14 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
   }
 
   private LocalSnapshot encode(String process, S state) {
+    MessageCodec<S, M> checked = checkedCodec();
     LocalSnapshot.Builder local =
-        LocalSnapshot.newBuilder().setState(ByteString.copyFrom(codec.encodeState(state)));
+        LocalSnapshot.newBuilder().setState(ByteString.copyFrom(checked.encodeState(state)));
     channels.forEach((channel, messages) -> {
       if (channel.to().equals(process)) {
         ChannelState.Builder saved = local.addChannelsBuilder().setFrom(channel.from());
-        messages.forEach(each -> saved.addMessages(ByteString.copyFrom(codec.encodeMessage(each))));
+        messages.forEach(
+            each -> saved.addMessages(ByteString.copyFrom(checked.encodeMessage(each))));
       }
     });
     return local.build();
