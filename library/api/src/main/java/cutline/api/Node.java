@@ -265,6 +265,19 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   }
 
   /**
+   * Returns the message that blocks a channel, as its sender has encoded it. Use this to look at a
+   * message that can't be decoded, or to keep a copy before you {@link #drop} it. The sender's
+   * {@link Codec#decodeMessage} can read the bytes.
+   *
+   * @param id the message's {@link BlockedChannel#messageId}
+   * @return a future that fails with a {@link RefusedException} if there is no such message
+   */
+  public CompletableFuture<byte[]> blockedBytes(String id) {
+    return requests.query(
+        () -> actions.call(access -> Adapters.bytesOf(id, access.blockedMessages())));
+  }
+
+  /**
    * Delivers the message that blocks a channel. The messages that have waited for it follow.
    *
    * @param id the message's {@link BlockedChannel#messageId}
