@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param from the name of the sender
  * @param messageId identifies the message until the node restarts or is restored; never reused
- * @param message {@code null} if the message can't be decoded
+ * @param message {@code null} if the message can't be decoded; {@link Node#blockedBytes} still
+ *     returns it
  * @param reason why the last attempt to deliver the message failed
  */
 public record BlockedChannel<M>(

@@ -104,10 +104,16 @@ class AddedFieldTest {
 
   @Test
   void aFieldThatIsSetTooEarlyWaitsForTheUpgradeInOrder() throws IOException {
-    oldVersion("B");
+    var b = oldVersion("B");
     var a = newVersion("A");
     ship(a, new New(1, "fragile"));
     assertThat(ship(a, new New(2, null)).inFlight()).hasSize(2);
+    var blocked = b.blockedChannels().join().getFirst();
+    assertThat(blocked.message()).isNull();
+    assertThat(b.blockedBytes(blocked.messageId()).join())
+        .asString()
+        .isEqualTo("{\"crates\":1,\"note\":\"fragile\"}");
+    assertRefused(b.blockedBytes("0.0"), Reason.NOT_FOUND, "no message with the id 0.0");
     newVersion("B");
     assertThat(a.snapshot(TIMEOUT).join().states()).containsEntry("B", new New(2, null));
   }
