@@ -111,7 +111,8 @@ class ClientProcessesIT {
     Program empty = client("1", "--data", "empty");
     empty.awaitErr("Client 1 can't rejoin its bank, .*");
     empty.type("transfer 2 $1000", "snapshot");
-    empty.awaitErr("Nothing was sent: this process was started without its latest state: 2 remembers .*");
+    empty.awaitErr(
+        "Nothing was sent: this process was started without its latest state: 2 remembers .*");
     empty.awaitOut(".*INCOMPLETE.*");
     empty.process().destroyForcibly().waitFor();
 

@@ -152,6 +152,8 @@ class NewSystemTest {
     GlobalSnapshot.load(file, CODEC).save(file);
     assertThatThrownBy(() -> start(fresh("A", "AB").startFrom(file)))
         .hasMessageContaining("state of C");
+    start(fresh("A", "ABC").store(data.resolve("third-A")).startFrom(file));
+    start(fresh("B", "ABC").startFrom(file));
     var c = start(fresh("C", "ABC").startFrom(file));
     assertThat(c.call((_, context) -> context.keyedState("savings", Long.class).get("Cy")).join())
         .isEqualTo(3);
@@ -164,6 +166,7 @@ class NewSystemTest {
         .isInstanceOf(IOException.class);
     assertThatThrownBy(() -> start(fresh("A", "AB"))).hasMessageContaining("with startFrom again");
     a = start(fresh("A", "AB").startFrom(file));
+    start(fresh("B", "AB").startFrom(file));
     assertThat(a.call((till, _) -> till.cash).join()).isEqualTo(10);
   }
 

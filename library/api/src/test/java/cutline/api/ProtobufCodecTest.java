@@ -113,6 +113,12 @@ class ProtobufCodecTest {
     return NewParcel.newBuilder().setCrates(crates).setNote(note).build();
   }
 
+  /** Returns A, which confirms nothing without B. */
+  private <T> Node<T, T, Depot<T>> startBoth(T state, Codec<T, T> codec) throws IOException {
+    nodes.start("B", new Depot<>(state), codec);
+    return nodes.start("A", new Depot<>(state), codec);
+  }
+
   @Test
   void aNewFieldWaitsUntilTheNodeHasDeclaredIt() throws IOException {
     var b = nodes.start("B", new Depot<>(parcel(0)), OLD);
@@ -150,7 +156,7 @@ class ProtobufCodecTest {
         Catalog.newBuilder().setTitle("? 🍵 \ufffd").addTags("hot").putPrices("tea", "3").build();
     Catalog valid = Catalog.newBuilder().addSections(section).build();
     var codec = Codec.protobuf(Catalog.class, Catalog.class);
-    var a = nodes.start("A", new Depot<>(valid), codec);
+    var a = startBoth(valid, codec);
     invalid(section)
         .forEach((field, wrong) -> {
           Catalog nested = valid.toBuilder().setSections(0, wrong).build();
@@ -228,7 +234,7 @@ class ProtobufCodecTest {
 
   @Test
   void aChangeOfCodecIsRefusedUntilTheSnapshotIsConverted() throws IOException {
-    var a = nodes.start("A", new Depot<>(new Parcel(1)), JSON);
+    var a = startBoth(new Parcel(1), JSON);
     a.run(
             (_, context) -> {
               context.keyedState("shelf", Parcel.class).put("tea", new Parcel(2));
@@ -240,7 +246,6 @@ class ProtobufCodecTest {
         .isThrownBy(() -> nodes.start("A", new Depot<>(parcel(0)), OLD))
         .withMessageContainingAll(WAY_OUT);
 
-    nodes.start("B", new Depot<>(new Parcel(0)), JSON);
     var before = nodes.start("A", new Depot<>(new Parcel(0)), JSON).snapshot(TIMEOUT).join();
     nodes.close();
     assertThat(before.keyedStateNames("A")).containsExactly("counts", "shelf");
@@ -260,7 +265,8 @@ class ProtobufCodecTest {
 
     nodes = new Nodes(data.resolve("new"));
     var after = nodes.builder("A", new Depot<>(parcel(0)), OLD).startFrom(file);
-    try (var node = after.start()) {
+    try (var node = after.start();
+        var _ = nodes.builder("B", new Depot<>(parcel(0)), OLD).startFrom(file).start()) {
       node.run(
               (depot, context) -> {
                 assertThat(depot.last).isEqualTo(parcel(1));
@@ -288,7 +294,7 @@ class ProtobufCodecTest {
   @Test
   @SuppressWarnings("NullAway") // That is the mistake.
   void aCallThatLeavesNoStateIsUndone() throws IOException {
-    var a = nodes.start("A", new Depot<>(parcel(1)), OLD);
+    var a = startBoth(parcel(1), OLD);
     assertThatThrownBy(a.run((depot, _) -> depot.last = null)::join)
         .hasMessageContaining("a state can't be null");
     assertThat(a.call((depot, _) -> depot.last).join()).isEqualTo(parcel(1));
@@ -349,8 +355,7 @@ class ProtobufCodecTest {
         .isThrownBy(() -> copy(Label.newBuilder().buildPartial(), Label.class))
         .withMessageContaining("lacks address");
     var put =
-        nodes
-            .start("A", new Depot<>(parcel(0)), OLD)
+        startBoth(parcel(0), OLD)
             .run((_, context) -> context.keyedState("shelf", Parcel.class).put("", new Parcel(1)));
     assertThatThrownBy(put::join).hasMessageContainingAll("can't store Parcel", "protoc");
   }
@@ -392,7 +397,7 @@ class ProtobufCodecTest {
   @Test
   void aCallThatLeavesOutARequiredFieldOfTheStateIsUndone() throws IOException {
     Label label = Label.newBuilder().setAddress("Basel").build();
-    var a = nodes.start("A", new Depot<>(label), Codec.protobuf(Label.class, Label.class));
+    var a = startBoth(label, Codec.protobuf(Label.class, Label.class));
     assertThatThrownBy(a.run((depot, _) -> depot.last = Label.getDefaultInstance())::join)
         .hasMessageContaining("lacks address");
     assertThat(a.call((depot, _) -> depot.last).join()).isEqualTo(label);
@@ -400,7 +405,7 @@ class ProtobufCodecTest {
 
   @Test
   void aCallThatNestsTheStateTooDeeplyIsUndone() throws IOException {
-    var a = nodes.start("A", new Depot<>(nested(1)), Codec.protobuf(Box.class, Box.class));
+    var a = startBoth(nested(1), Codec.protobuf(Box.class, Box.class));
     assertThatThrownBy(a.run((depot, _) -> depot.last = nested(201))::join)
         .hasMessageContaining("nesting");
     assertThat(a.call((depot, _) -> depot.last).join()).isEqualTo(nested(1));

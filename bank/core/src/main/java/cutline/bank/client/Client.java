@@ -109,7 +109,8 @@ public final class Client implements AutoCloseable {
         .exceptionallyCompose(failure ->
             failure instanceof EngineRefusedException refused
                 ? CompletableFuture.completedFuture(
-                    Optional.of(new TransferRefusal.NotNow("Nothing was sent: " + refused.sentence())))
+                    Optional.of(
+                        new TransferRefusal.NotNow("Nothing was sent: " + refused.sentence())))
                 : CompletableFuture.failedFuture(failure));
   }
 

@@ -129,7 +129,9 @@ public final class PeerSet implements Iterable<Peer> {
       return "Start it with its earlier store. If that is lost, start anew from a saved snapshot";
     }
     boolean lacksOnlyStarts =
-        peers.stream().map(Peer::outdatedReason).allMatch(why -> why == null || Starts.isAbout(why));
+        peers.stream()
+            .map(Peer::outdatedReason)
+            .allMatch(why -> why == null || Starts.isAbout(why));
     return "Put back the newest copy. If there is none, "
         + (lacksOnlyStarts
             ? "accept the loss of what no peer has seen: %s, and restart"

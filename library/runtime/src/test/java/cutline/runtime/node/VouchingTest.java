@@ -237,7 +237,9 @@ class VouchingTest {
 
     start(refused.withAcceptedLoss());
     answers("A", hello -> remembering(7, 77).apply(hello).setAcknowledged(1).setSent(1));
-    assertThat(b.request()).contains("1 entries from A were acknowledged").doesNotContain("accept it");
+    assertThat(b.request())
+        .contains("1 entries from A were acknowledged")
+        .doesNotContain("accept it");
 
     start(refused.withAcceptedLoss());
     answers("A", remembering(7, 77));
