@@ -28,9 +28,11 @@ final class PeerAddresses implements Transport {
    */
   private static final Pattern ADDRESS = Pattern.compile("([\\w.-]+|\\[[\\w:.%]+]):(\\d{1,5})");
 
+  private record Turn(String peer, boolean isQuestion) {}
+
   private final Network network;
   private final Map<String, List<InetSocketAddress>> addresses;
-  private final Map<String, Integer> lastReached = new ConcurrentHashMap<>();
+  private final Map<Turn, Integer> lastReached = new ConcurrentHashMap<>();
 
   PeerAddresses(Network network, Map<String, List<InetSocketAddress>> addresses) {
     this.network = network;
@@ -78,8 +80,17 @@ final class PeerAddresses implements Transport {
   }
 
   @Override
+  public int addresses(String peer) {
+    return addresses.getOrDefault(peer, List.of()).size();
+  }
+
+  @Override
   public void dial(String peer, Dialer dialer) {
-    dial(peer, lastReached.getOrDefault(peer, -1) + 1, List.of(), dialer);
+    dial(
+        peer,
+        lastReached.getOrDefault(new Turn(peer, dialer.isQuestion()), -1) + 1,
+        List.of(),
+        dialer);
   }
 
   private void dial(String peer, int next, List<DialFailure> failures, Dialer dialer) {
@@ -96,7 +107,7 @@ final class PeerAddresses implements Transport {
         new Dialer() {
           @Override
           public Receiver connected(Connection connection) {
-            lastReached.put(peer, index);
+            lastReached.put(new Turn(peer, dialer.isQuestion()), index);
             return dialer.connected(connection);
           }
 

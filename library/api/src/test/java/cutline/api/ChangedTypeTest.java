@@ -155,6 +155,7 @@ class ChangedTypeTest {
               (_, _) -> {},
               new NodeListener<>() {},
               0);
+      engine.assumeVouchedFor();
     } catch (Store.StoreException e) {
       assertThat(role).as(e.getMessage()).isEqualTo(Role.STATE);
       return Optional.empty();

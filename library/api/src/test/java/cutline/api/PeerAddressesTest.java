@@ -34,10 +34,19 @@ class PeerAddressesTest {
   }
 
   private String dial() {
+    return dial(false);
+  }
+
+  private String dial(boolean isQuestion) {
     CompletableFuture<String> reached = new CompletableFuture<>();
     transport.dial(
         "B",
         new Transport.Dialer() {
+          @Override
+          public boolean isQuestion() {
+            return isQuestion;
+          }
+
           @Override
           public Transport.Receiver connected(Connection connection) {
             reached.complete(connection.remote());
@@ -59,5 +68,13 @@ class PeerAddressesTest {
     assertThat(List.of(dial(), dial())).containsOnly(addresses.get(2));
     listen(1);
     assertThat(List.of(dial(), dial())).containsExactly(addresses.get(1), addresses.get(2));
+  }
+
+  @Test
+  void questionsInBetweenKeepNoDialFromAnAddress() throws IOException {
+    listen(0);
+    listen(1);
+    assertThat(List.of(dial(), dial(true), dial(), dial(true)))
+        .containsExactly(addresses.get(0), addresses.get(0), addresses.get(1), addresses.get(1));
   }
 }

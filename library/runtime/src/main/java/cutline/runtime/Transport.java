@@ -14,8 +14,21 @@ public interface Transport {
    */
   void dial(String peer, Dialer dialer);
 
+  /**
+   * Returns at how many addresses a process may be running. Dials reach those at which something
+   * listens in turn, and so do questions, whatever the dials in between have reached.
+   */
+  default int addresses(String peer) {
+    return 1;
+  }
+
   /** Learns how an attempt to connect has ended. */
   interface Dialer {
+
+    /** Returns whether the connection is only for a question, and not for channels. */
+    default boolean isQuestion() {
+      return false;
+    }
 
     /** Called before any frame arrives. Returns the receiver for the new connection. */
     Receiver connected(Connection connection);

@@ -124,6 +124,8 @@ public final class Hellos {
     } else if (!hello.getTo().equals(config.name())) {
       return "it is looking for %s, but this is %s"
           .formatted(Untrusted.line(hello.getTo()), config.name());
+    } else if (hello.getQuestion() && hello.getFrom().equals(config.name())) {
+      return "a second process was started as %s, with another store".formatted(from);
     } else if (peer == null) {
       return "%s is not a peer of %s".formatted(from, config.name());
     } else if (dialled == null && !hello.getQuestion() && peer.link().dials()) {

@@ -64,7 +64,7 @@ public final class Questions implements Opening {
     for (Witness witness : trust.witnesses()) {
       witness.link().requireGreeting(now);
       if (askAt(witness) <= now) {
-        witness.link().dialling();
+        witness.dialling(transport.addresses(witness.name()));
         transport.dial(witness.name(), Session.dialer(mailbox, witness.name(), true));
       }
     }
@@ -80,32 +80,28 @@ public final class Questions implements Opening {
   public void dialFailed(String name, DialFailure failure, long now) {
     Witness witness = trust.witness(name);
     witness.link().dialFailed(now);
-    Peer peer = listen(witness, Answer.ABSENT, now);
-    if (peer != null) {
-      witness.heard(Answer.ABSENT, "can't be reached", now);
-      hellos.reportUnreachable(peer, failure);
+    if (trust.isRival(witness)) {
+      witness.unreachable(now);
+    } else if (!peers.get(name).link().hasHello()) {
+      witness.unreachable(now);
+      hellos.reportUnreachable(peers.get(name), failure);
     }
   }
 
   /**
-   * Returns the peer that a question's outcome is about; {@code null} if a handshake has overtaken
-   * the question. About a rival, it only matters whether it is there, which this method notes.
+   * Ends the question on this connection, and returns its peer; {@code null} if the question has
+   * already ended, or a handshake has overtaken it. About a rival, it only matters whether it is
+   * there, which this method notes.
    */
-  private @Nullable Peer listen(Witness witness, Answer ifRival, long now) {
-    if (trust.isRival(witness)) {
-      witness.heard(ifRival, "", now);
-      return null;
-    }
-    Peer peer = peers.get(witness.name());
-    return peer.link().hasHello() ? null : peer;
-  }
-
-  /** Ends the question on this connection. Returns its peer as {@link #listen} does. */
   private @Nullable Peer end(Session session, Answer ifRival, long now) {
     String name = session.dialled();
-    return name != null && trust.witness(name).endQuestion(session)
-        ? listen(trust.witness(name), ifRival, now)
-        : null;
+    if (name == null || !trust.witness(name).endQuestion(session)) {
+      return null;
+    } else if (trust.isRival(trust.witness(name))) {
+      trust.witness(name).heard(ifRival, "", now);
+      return null;
+    }
+    return peers.get(name).link().hasHello() ? null : peers.get(name);
   }
 
   @Override
@@ -134,6 +130,10 @@ public final class Questions implements Opening {
 
   /** The question's own hello isn't judged, because entries may have overtaken it. */
   private void answer(Session session, Hello question, long now) {
+    if (question.getFrom().equals(question.getTo()) && peers.outdatedReason() != null) {
+      session.close(); // An outdated process is no rival, and mustn't hold up the right one.
+      return;
+    }
     Peer peer = hellos.admit(session, question, now);
     if (peer != null) {
       restores.learn(question);

@@ -61,6 +61,11 @@ public final class Session implements Transport.Receiver {
   static Transport.Dialer dialer(Mailbox mailbox, String peer, boolean isQuestion) {
     return new Transport.Dialer() {
       @Override
+      public boolean isQuestion() {
+        return isQuestion;
+      }
+
+      @Override
       public Transport.Receiver connected(Connection connection) {
         Session session = new Session(connection, mailbox, peer, isQuestion);
         mailbox.post(new Mail.Connected(session, peer));

@@ -25,6 +25,11 @@ final class Witness {
   /** The connection of a question that hasn't been answered yet, if any. */
   private @Nullable Session asked;
 
+  private int addresses = 1;
+
+  /** How many questions in a row have found the peer absent, up to its number of addresses. */
+  private int misses;
+
   private Answer answer = Answer.NONE;
   private String remark = "";
   private long lastContact;
@@ -76,9 +81,24 @@ final class Witness {
     return wasOpen;
   }
 
+  void dialling(int addresses) {
+    link.dialling();
+    this.addresses = addresses;
+  }
+
+  /** A dial fails only if it has reached none of the peer's addresses. */
+  void unreachable(long now) {
+    misses = addresses;
+    heard(Answer.ABSENT, "can't be reached", now);
+  }
+
+  /** The peer is absent only if it is at every address, because a wrong process may have one. */
   void heard(Answer latest, String details, long now) {
-    answer = latest;
-    remark = details;
+    misses = latest == Answer.ABSENT ? Math.min(misses + 1, addresses) : 0;
+    if (latest != Answer.ABSENT || misses == addresses) {
+      answer = latest;
+      remark = details;
+    }
     lastContact = now;
     hasStray &= now - straySeen < STRAY_TIME;
   }

@@ -47,6 +47,19 @@ final class NodeUnderTest {
   private final Map<String, Transport.Dialer> dials = new LinkedHashMap<>();
   private int steps;
   long now;
+  int addressesPerPeer = 1;
+
+  private final class Dials implements Transport {
+    @Override
+    public void dial(String peer, Dialer dialer) {
+      dials.put(peer, dialer);
+    }
+
+    @Override
+    public int addresses(String peer) {
+      return addressesPerPeer;
+    }
+  }
 
   NodeUnderTest(NodeConfig config, FragileStore store) {
     this(config, store, null);
@@ -80,7 +93,7 @@ final class NodeUnderTest {
             habit,
             from -> config.topology().channels().get(new Channel(from, name)) == ChannelOrder.FIFO);
     try {
-      this.engine = new Engine<>(config, purse, new PurseCodec(0), store, dials::put, told, now);
+      this.engine = new Engine<>(config, purse, new PurseCodec(0), store, new Dials(), told, now);
       prepare.accept(engine);
       engine.post(given -> access = given);
     } catch (Store.StoreException e) {

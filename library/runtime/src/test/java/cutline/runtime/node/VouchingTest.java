@@ -109,6 +109,31 @@ class VouchingTest {
   }
 
   @Test
+  void aWrongProcessAtOneAddressDoesNotHideTheWitnessAtTheOther() {
+    b.addressesPerPeer = 2;
+    vouches("C");
+    PlayedPeer.accepts(b, "A").says(refusal(Code.NOT_READY, "loading"));
+    soon();
+    answers("A", hello -> hello.setOutdated(true));
+    assertThat(soon().request()).isEqualTo("waiting");
+    answers("A", remembering(2, 77));
+    assertThat(b.request()).startsWith("OUTDATED_STATE");
+  }
+
+  @Test
+  void anOutdatedProcessIsNoRival() {
+    for (boolean isOutdated : List.of(false, true)) {
+      if (isOutdated) {
+        answers("A", remembering(2, 77));
+      }
+      PlayedPeer other = PlayedPeer.dials(b, "B");
+      other.says(hello(other.greeting().setQuestion(true)));
+      assertThat(other.isClosed()).isTrue();
+      assertThat(other.heard()).hasSize(isOutdated ? 0 : 1);
+    }
+  }
+
+  @Test
   void aPeerThatKnowsNoQuestionsVouchesWithItsOrdinaryHello() {
     start(store.moved());
     PlayedPeer.accepts(b, "A").says(refusal(Code.WRONG_IDENTITY, "A connects to B"));
