@@ -31,7 +31,8 @@ public interface Codec<S, M> {
    * <p>JSON can't be decoded if that would lose or change any of it: for example, a field that the
    * record lacks (unless it is {@code null}), or a number that doesn't fit. A missing field becomes
    * {@code null}, zero or {@code false}. An enum is stored by its name. Of Jackson's annotations,
-   * only those for subtypes and {@code @JsonAlias} are allowed.
+   * only those for subtypes and {@code @JsonAlias} are allowed. A record's constructor must return
+   * the same components whenever it gets its own back, in every JVM.
    *
    * @throws IllegalArgumentException if {@code state} or {@code message} is or contains any other
    *     type. The type of a keyed value is checked when a call first reads or writes such a value

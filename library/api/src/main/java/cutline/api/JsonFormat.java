@@ -3,11 +3,14 @@ package cutline.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
@@ -17,7 +20,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.core.util.JsonRecyclerPools;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
@@ -49,6 +54,10 @@ final class JsonFormat {
   private final Class<?> type;
   private final JsonTypes parts;
   private final byte firstByte;
+
+  /** Whether two constants of an enum have the same label, so that labels can hide a change. */
+  private final boolean sharesLabels;
+
   private final ObjectReader nameReader;
   private final ObjectReader labelReader;
   private final ObjectWriter nameWriter;
@@ -60,6 +69,10 @@ final class JsonFormat {
     boolean hasLabel =
         parts.constants().stream().anyMatch(each -> !each.name().equals(each.toString()));
     firstByte = hasLabel ? OTHER_NAMES : SAME_NAMES;
+    Set<List<?>> labels = new HashSet<>();
+    sharesLabels =
+        !parts.constants().stream()
+            .allMatch(each -> labels.add(List.of(each.getDeclaringClass(), each.toString())));
     JsonMapper mapper = mapper(factory(parts.hasMap()));
     labelReader = mapper.readerFor(type).with(EnumFeature.READ_ENUMS_USING_TO_STRING);
     nameReader = labelReader.without(EnumFeature.READ_ENUMS_USING_TO_STRING);
@@ -122,6 +135,31 @@ final class JsonFormat {
     }
   }
 
+  /** A large integer can print the same as the nearest double, so comparing texts isn't enough. */
+  private static final class ExactIntegers extends JsonParserDelegate {
+    ExactIntegers(JsonParser parser) {
+      super(parser);
+    }
+
+    @Override
+    public double getDoubleValue() {
+      return requireExact(super.getDoubleValue());
+    }
+
+    @Override
+    public float getFloatValue() {
+      return (float) requireExact(super.getFloatValue());
+    }
+
+    private double requireExact(double read) {
+      if (hasToken(JsonToken.VALUE_NUMBER_INT)
+          && new BigDecimal(read).compareTo(new BigDecimal(getString())) != 0) {
+        throw new StreamReadException(this, "reading would change the value " + getString());
+      }
+      return read;
+    }
+  }
+
   byte[] write(Object value) {
     byte[] json = nameWriter.writeValueAsBytes(value);
     return parts.constants().isEmpty()
@@ -130,6 +168,10 @@ final class JsonFormat {
   }
 
   boolean isEncodedAs(Object value, byte[] bytes) {
+    return (start(bytes) > 0 || !sharesLabels) && hasSameJson(value, bytes);
+  }
+
+  private boolean hasSameJson(Object value, byte[] bytes) {
     byte[] json = writerOf(bytes).writeValueAsBytes(value);
     return Arrays.equals(json, 0, json.length, bytes, start(bytes), bytes.length);
   }
@@ -145,7 +187,10 @@ final class JsonFormat {
       if (value == null) {
         throw new IOException("it is null");
       }
-      if (checksContent && !isEncodedAs(value, bytes)) {
+      if (checksContent && !hasSameJson(value, bytes)) {
+        try (JsonParser exact = new ExactIntegers(reader.createParser(text(bytes)))) {
+          reader.readValue(exact);
+        }
         try (JsonParser stored = reader.createParser(text(bytes));
             JsonParser read = reader.createParser(writerOf(bytes).writeValueAsString(value))) {
           JsonContent.requireAll(stored, read, parts.aliases());

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Member;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -84,8 +85,12 @@ final class JsonTypes {
       return;
     }
     if (raw.isEnum()) {
-      constants.addAll(List.of((Enum<?>[]) raw.getEnumConstants()));
+      List<Enum<?>> own = List.of((Enum<?>[]) raw.getEnumConstants());
+      constants.addAll(own);
       List.of(raw.getDeclaredFields()).forEach(this::noteAliases);
+      own.stream()
+          .filter(each -> aliases.contains(each.name()))
+          .forEach(each -> aliases.add(each.toString()));
     } else if (raw.isRecord()) {
       checkAnnotations(raw, path);
       checkRecord(type, path);
@@ -131,6 +136,9 @@ final class JsonTypes {
     List<AnnotatedElement> elements = new ArrayList<>(List.of(type));
     elements.addAll(List.of(type.getDeclaredFields()));
     elements.addAll(List.of(type.getDeclaredMethods()));
+    Stream.of(type.getDeclaredConstructors())
+        .flatMap(each -> Stream.of(each.getParameters()))
+        .forEach(this::noteAliases);
     for (AnnotatedElement element : elements) {
       noteAliases(element);
       for (Annotation annotation : element.getAnnotations()) {
@@ -151,6 +159,8 @@ final class JsonTypes {
       aliases.addAll(List.of(alias.value()));
       if (element instanceof Member member) {
         aliases.add(member.getName());
+      } else if (element instanceof Parameter parameter) {
+        aliases.add(parameter.getName());
       }
     }
     for (JsonSubTypes subtypes : element.getAnnotationsByType(JsonSubTypes.class)) {
@@ -158,6 +168,9 @@ final class JsonTypes {
         Stream.concat(Stream.of(subtype.name()), Stream.of(subtype.names()))
             .filter(name -> !name.isEmpty())
             .forEach(aliases::add);
+        for (JsonTypeName own : subtype.value().getAnnotationsByType(JsonTypeName.class)) {
+          aliases.add(own.value());
+        }
       }
     }
   }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -203,7 +204,7 @@ final class ProtobufCodec<S, M> implements Shortcuts.SelfChecking<S, M> {
       String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes).position(1)).toString();
       try {
         Object value = parser.apply(text);
-        if (!text.equals(value.toString()) && !isSameNumber(text, value.toString())) {
+        if (!text.equals(value.toString()) && !isSameNumber(text, value)) {
           throw new IOException("reading would change it to " + value);
         }
         return value;
@@ -212,9 +213,19 @@ final class ProtobufCodec<S, M> implements Shortcuts.SelfChecking<S, M> {
       }
     }
 
-    private static boolean isSameNumber(String stored, String read) {
-      return NUMBER.matcher(stored).matches()
-          && new BigDecimal(stored).compareTo(new BigDecimal(read)) == 0;
+    private static boolean isSameNumber(String stored, Object read) {
+      Matcher number = NUMBER.matcher(stored);
+      if (!number.matches() || !isEqual(stored, new BigDecimal(read.toString()))) {
+        return false;
+      }
+      // A large integer can print the same as the nearest double.
+      boolean isInteger = number.end(1) == stored.length();
+      return !(isInteger && (read instanceof Double || read instanceof Float))
+          || isEqual(stored, new BigDecimal(((Number) read).doubleValue()));
+    }
+
+    private static boolean isEqual(String stored, BigDecimal read) {
+      return new BigDecimal(stored).compareTo(read) == 0;
     }
   }
 

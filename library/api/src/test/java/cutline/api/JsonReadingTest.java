@@ -60,6 +60,12 @@ class JsonReadingTest {
 
   record Price(@JsonAlias("dollars") long amount) {}
 
+  record Fee(long amount) {
+    Fee(@JsonAlias("dollars") long amount) {
+      this.amount = amount;
+    }
+  }
+
   record Capped(int amount) {
     Capped {
       amount = Math.min(amount, 100);
@@ -99,6 +105,8 @@ class JsonReadingTest {
         arguments("{'@type':'close','id':1}", Command.class, "close at /@type"),
         arguments("[1,null]", int[].class, "null at /1"),
         arguments("[1,2]", byte[].class, "would change"),
+        arguments("[1700000000123000000]", double[].class, "1700000000123000000"),
+        arguments("123456790", Float.class, "123456790"),
         arguments("65", Character.class, "Character"),
         arguments("1E+999999999999", Double.class, "Double"));
   }
@@ -112,6 +120,8 @@ class JsonReadingTest {
   static List<Arguments> accepted() {
     return List.of(
         arguments("{'dollars':1}", Price.class, new Price(1)),
+        arguments("{'dollars':1}", Fee.class, new Fee(1)),
+        arguments("16777216", Float.class, 0x1p24f),
         arguments("{'amount':null,'other':null}", Price.class, new Price(0)),
         arguments("{'numbers':[2,1]}", Sorted.class, new Sorted(new TreeSet<>(Set.of(1, 2)))),
         arguments("{'@type':'begin','id':1}", Command.class, new Command.Open(1)),
@@ -170,6 +180,24 @@ class JsonReadingTest {
     byte[] labels = "[\"On hold\"]".getBytes(UTF_8);
     assertThat(codec.isEncodedAs(new Labeled[] {Labeled.HELD}, Labeled[].class, labels)).isTrue();
     assertThat(codec.isEncodedAs(new Labeled[] {Labeled.NEW}, Labeled[].class, labels)).isFalse();
+  }
+
+  enum Step {
+    QUEUED,
+    RUNNING;
+
+    @Override
+    public String toString() {
+      return "In progress";
+    }
+  }
+
+  @Test
+  void aSharedLabelHidesNoChange() {
+    byte[] label = "[\"In progress\"]".getBytes(UTF_8);
+    assertThat(
+            Adapters.toRuntime(CODEC).isEncodedAs(new Step[] {Step.RUNNING}, Step[].class, label))
+        .isFalse();
   }
 
   /** These keys all have the same hash code in Jackson's table of names, whatever its seed. */

@@ -301,6 +301,14 @@ class ProtobufCodecTest {
   }
 
   @Test
+  void anIntegerThatOnlyPrintsLikeADoubleIsRefused() throws IOException {
+    byte[] nanos = OLD.encodeValue(1_700_000_000_123_000_000L, Long.class);
+    assertThatIOException().isThrownBy(() -> OLD.decodeValue(nanos, Double.class));
+    assertThat(OLD.decodeValue(OLD.encodeValue(1L << 50, Long.class), Double.class))
+        .isEqualTo(0x1p50);
+  }
+
+  @Test
   void numbersAndStringsComeBack() throws IOException {
     for (Object value :
         List.of(

@@ -80,8 +80,9 @@ public final class Adapters {
       }
 
       @Override
+      @SuppressWarnings("ReferenceEquality") // Most calls keep the state's object.
       public void checkState(S state) {
-        if (checker != null) {
+        if (checker != null && state != checked) {
           checker.checkState(state, checked);
           checked = state;
         }

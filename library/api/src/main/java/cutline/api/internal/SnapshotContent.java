@@ -225,7 +225,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     for (Map.Entry<String, ByteString> entry : entriesOf(leaving, "").entrySet()) {
       if (inherited.put(entry.getKey(), entry.getValue()) != null) {
         throw new IllegalArgumentException(
-            "%s and %s both have the %s: combine the two first, with %s"
+            "%s and %s both have the %s: first keep it at only one of them, with %s"
                 .formatted(
                     leaving,
                     heir,
