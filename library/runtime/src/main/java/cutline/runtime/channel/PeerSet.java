@@ -125,7 +125,7 @@ public final class PeerSet implements Iterable<Peer> {
 
   /** Returns what to do about an outdated store, in sentences. */
   String wayOut() {
-    if (wasStoreEmpty()) {
+    if (wasStoreEmpty() || context.store().howToAcceptLoss().isEmpty()) {
       return "Start it with its earlier store. If that is lost, start anew from a saved snapshot";
     }
     boolean lacksOnlyStarts =

@@ -44,7 +44,7 @@ public final class Trust {
   private long warnAt = Long.MAX_VALUE;
 
   private String lastWarning = "";
-  private boolean hasWarnedOfObjection;
+  private String lastWayOut = "";
 
   /** {@code earlier} is the object from before a restore; {@code null} after a start. */
   public Trust(NodeContext<?, ?> context, PeerSet peers, @Nullable Trust earlier, long now) {
@@ -143,22 +143,22 @@ public final class Trust {
   }
 
   void objected(Peer peer, String reason, long now) {
-    boolean isNews = !hasWarnedOfObjection || peers.outdatedReason() == null;
+    boolean wasOutdated = peers.outdatedReason() != null;
     witness(peer.name()).heard(Answer.REFUSED, reason, now);
     peers.setOutdatedReason(peer, reason);
     peers.forEach(peers::disconnect);
-    if (isNews) {
-      hasWarnedOfObjection = true;
+    if (!wasOutdated || !lastWayOut.equals(peers.wayOut())) {
+      lastWayOut = peers.wayOut();
       context.warn(
           peers.wasStoreEmpty()
               ? new Warning(
                   Warning.Kind.LOST_STATE,
                   "%s was started with an empty store, but %s knows it from before. %s"
-                      .formatted(context.name(), peer.name(), peers.wayOut()))
+                      .formatted(context.name(), peer.name(), lastWayOut))
               : new Warning(
                   Warning.Kind.OUTDATED_STATE,
                   "%s was started from an old copy of its state and has closed all connections: %s. %s"
-                      .formatted(context.name(), reason, peers.wayOut())));
+                      .formatted(context.name(), reason, lastWayOut)));
     }
   }
 
@@ -177,7 +177,7 @@ public final class Trust {
       return sentence
           + ". Its store is new, so it must meet every peer once: start them. If it has run before, check the store's location";
     }
-    return "%s. Its store was moved or repaired, so it must meet every peer once: start them. If one is gone for good, and this is the newest store: %s, and restart"
+    return "%s. Its store is new, moved or repaired, so it must meet every peer once: start them. If one is gone for good, and this is the newest store: %s, and restart"
         .formatted(sentence, context.store().howToTrust());
   }
 
