@@ -26,10 +26,10 @@ public final class Questions implements Opening {
   private final Hellos.Restores restores;
 
   public Questions(PeerSet peers, Hellos hellos, Trust trust, Hellos.Restores restores) {
-    this.restores = restores;
     this.peers = peers;
     this.hellos = hellos;
     this.trust = trust;
+    this.restores = restores;
   }
 
   /** Returns when there is a question to ask, or one to give up on. */

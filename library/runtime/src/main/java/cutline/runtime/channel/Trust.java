@@ -112,9 +112,8 @@ public final class Trust {
 
   /** Takes note of a hello that shows nothing wrong with either store. */
   void vouched(Peer peer, Hello hello, long now) {
-    // Two processes whose empty stores were both refused mustn't clear each other. Nor may a peer
-    // whose
-    // hello doesn't say what it remembers, because it would accept an old copy sooner or later.
+    // Two empty stores that were both refused mustn't clear each other. Nor may a peer that doesn't
+    // say what it remembers, because it would accept an old copy sooner or later.
     if (hello.hasKnown() && (!hello.getOutdated() || hello.getKnown().getIncarnation() > 0)) {
       peers.setOutdatedReason(peer, null);
     }
