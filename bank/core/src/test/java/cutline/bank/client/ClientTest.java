@@ -175,11 +175,12 @@ class ClientTest {
   void aClientOfAnotherBankIsRefusedAndBothReportIt() throws Exception {
     memory.join("1", bank(NONE));
     memory.join("2", MemoryBank.ofClients(NAMES, List.of(1_000L, 1_500L, 501L), NONE));
+    String refusal = "(was refused by|refused a connection from) .* different systems .*";
     await()
         .atMost(MemoryBank.TIMEOUT)
         .until(() ->
-            memory.warnings.stream().anyMatch(warning -> warning.startsWith("1 was refused"))
-                && memory.warnings.stream().anyMatch(warning -> warning.startsWith("2 refused")));
+            memory.warnings.stream().anyMatch(warning -> warning.matches("1 " + refusal))
+                && memory.warnings.stream().anyMatch(warning -> warning.matches("2 " + refusal)));
   }
 
   @Test
