@@ -80,9 +80,12 @@ class SmallHeapIT {
             .peers(Map.of("A", "127.0.0.1:0", "B", "127.0.0.1:" + portOfB))
             .codec(Codec.json(Long.class, Note.class));
     Path saved = Path.of(directory, "saved");
-    return Files.exists(saved)
-        ? node.store(Path.of(directory, "new " + name)).startFrom(saved).start()
-        : node.store(Path.of(directory, name)).start();
+    var started =
+        Files.exists(saved)
+            ? node.store(Path.of(directory, "new " + name)).startFrom(saved).start()
+            : node.store(Path.of(directory, name)).start();
+    started.awaitPeers(TIMEOUT).join(); // On a busy machine, B's start outlasts a request's wait.
+    return started;
   }
 
   /**
