@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Empty;
+import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
@@ -203,8 +204,13 @@ final class RelatedTypes {
   private static Message fill(Message.Builder message, Random random) {
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
       if (field.isRepeated()) {
+        Set<Object> keys = new LinkedHashSet<>();
         for (int i = random.nextInt(5); i > 0; i--) {
-          message.addRepeatedField(field, value(message, field, random));
+          Object value = value(message, field, random);
+          // Reflection could add a key to a map twice, which no application can.
+          if (!(value instanceof MapEntry<?, ?> entry) || keys.add(entry.getKey())) {
+            message.addRepeatedField(field, value);
+          }
         }
       } else if (field.getRealContainingOneof() == null || random.nextBoolean()) {
         message.setField(field, value(message, field, random));
