@@ -148,7 +148,7 @@ class UsingDocIT {
     List<String> lines = terminal.history().stream().filter(line -> !line.isBlank()).toList();
     if (lines.size() > 1
         && lines.getLast().strip().equals(">")
-        && lines.get(lines.size() - 2).startsWith("No branch is running")) {
+        && lines.get(lines.size() - 2).startsWith("No branch is ")) {
       terminal.line(command);
     }
   }
