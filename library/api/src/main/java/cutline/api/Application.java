@@ -14,7 +14,8 @@ public interface Application<S, M> {
    * receipt. If this method throws an exception, its changes are undone and the channel is
    * {@linkplain BlockedChannel blocked}: snapshots record the message as in flight, and it is
    * delivered again when you retry it or the node next starts. Later messages from the same sender
-   * wait for it.
+   * wait for it. An {@link Error} stops the node, and the next process blocks the channel until you
+   * retry or drop the message.
    */
   void deliver(String from, M message, Context<M> context);
 
@@ -22,7 +23,8 @@ public interface Application<S, M> {
    * Handles a {@linkplain Context#setTimer timer} that is due. All changes made in this call are
    * committed together with the timer's removal, so each timer takes effect exactly once. If this
    * method throws an exception, its changes are undone, and it is called again after a second, or
-   * later if more than 1,000 timers are failing. Other timers don't wait for that.
+   * later if more than 1,000 timers are failing. Other timers don't wait for that. An {@link Error}
+   * stops the node, and the next process {@linkplain Node#blockedTimers blocks} the timer.
    *
    * <p>The default throws an {@link UnsupportedOperationException}, which is enough for an
    * application without timers.

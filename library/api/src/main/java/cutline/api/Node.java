@@ -9,6 +9,7 @@ import cutline.runtime.HaltCause;
 import cutline.runtime.Network;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
+import cutline.runtime.Progress;
 import cutline.runtime.Store;
 import cutline.runtime.TaggedId;
 import cutline.runtime.Ticker;
@@ -16,13 +17,16 @@ import cutline.runtime.Transport;
 import cutline.runtime.Warning;
 import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.Engine;
+import cutline.runtime.node.NodeAccess;
 import cutline.runtime.node.NodeDriver;
+import cutline.runtime.node.Watchdog;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +54,8 @@ import org.jspecify.annotations.Nullable;
  * {@link NodeBuilder#start}. A request waits up to 10 seconds for that, in addition to any timeout
  * of its own, and is then refused with {@link Reason#PEER_OFFLINE}.
  *
+ * <p>At most 131,072 requests can be pending. Further ones are refused with {@link Reason#BUSY}.
+ *
  * <p>If a future fails with an {@link OutcomeUnknownException}, the request may or may not have
  * taken effect. After any other failure, nothing has changed: either the node has thrown a {@link
  * RefusedException}, or your own code has thrown an exception.
@@ -68,6 +74,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   final String name;
   private final A application;
   private final Store store;
+  private final Watchdog watchdog;
   private final Network network;
   private final Engine<S, M> engine;
   private final NodeDriver driver;
@@ -98,6 +105,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
       A application,
       Codec<S, M> codec,
       Store store,
+      Watchdog watchdog,
       Network network,
       Transport transport,
       Endpoint endpoint,
@@ -106,6 +114,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     this.name = config.name();
     this.application = application;
     this.store = store;
+    this.watchdog = watchdog;
     this.others = new TreeSet<>(config.topology().names());
     others.remove(name);
     this.network = network;
@@ -124,8 +133,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     }
     isCurrent = others.isEmpty() && !hasRival;
     store.checkOwner(); // Claims the state, now that it has been loaded.
-    actions = new NodeActions<>(engine, store, requests);
+    actions = new NodeActions<>(engine, store, watchdog, requests);
     snapshots = new Snapshots<>(actions, codec, others, () -> UUID.randomUUID().toString());
+    watchdog.attach(engine, this::stop);
     endpoint.attach(engine);
     driver = new NodeDriver(name, engine, ticker);
   }
@@ -142,8 +152,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * @param action may change the application and send messages, but must not block
    * @return a future with the action's result, which completes once all effects of the action are
    *     durable. If the action throws an exception, its changes are undone and the future fails
-   *     with the same exception. If the node stops first, the future fails with an {@link
-   *     OutcomeUnknownException}
+   *     with the same exception. If the node stops during the action or its commit, the future
+   *     fails with an {@link OutcomeUnknownException}
    */
   public <T extends @Nullable Object> CompletableFuture<T> call(
       BiFunction<A, Context<M>, T> action) {
@@ -172,9 +182,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
           ready,
           timeout,
           () -> {
-            List<String> missing =
-                others.stream().filter(peer -> !connected.contains(peer)).toList();
-            if (!missing.isEmpty()) {
+            Set<String> missing = new TreeSet<>(others);
+            connectedPeers().forEach(missing::remove);
+            if (missing.isEmpty()) {
+              ready.complete(null);
+            } else {
               String reason =
                   "%s is not connected to %s".formatted(name, String.join(", ", missing));
               ready.completeExceptionally(new RefusedException(Reason.PEER_OFFLINE, reason));
@@ -186,16 +198,19 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   /** Returns the names of the nodes that this node is connected to now, sorted. */
   public List<String> connectedPeers() {
-    return waitsForDatabase(store) ? List.of() : connected.stream().sorted().toList();
+    return isCutOff(store, watchdog) ? List.of() : connected.stream().sorted().toList();
   }
 
-  /** Such a node has no connections, although its thread can't notice that until the wait ends. */
-  static boolean waitsForDatabase(Store store) {
-    return store.isRemote() && store.waitReason() != null;
+  /**
+   * A node that hangs, or waits for its database, loses its connections, although its thread can't
+   * notice that yet.
+   */
+  static boolean isCutOff(Store store, Watchdog watchdog) {
+    return (store.isRemote() && store.waitReason() != null) || watchdog.isHung();
   }
 
   private void peersChanged() {
-    if (connected.containsAll(others)) {
+    if (connectedPeers().containsAll(others)) {
       awaitingPeers.forEach(ready -> ready.complete(null));
     }
   }
@@ -299,21 +314,44 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     return actions.apply(access -> access.drop(id));
   }
 
+  /**
+   * Returns the keys of the timers that have stopped or hung a process, each with the reason. Such
+   * a timer doesn't fire until you call {@link #retryTimer}, or set it to another time. To get rid
+   * of it, call {@link Context#cancelTimer}.
+   */
+  public CompletableFuture<SortedMap<String, String>> blockedTimers() {
+    return requests.query(() -> actions.call(NodeAccess::blockedTimers));
+  }
+
+  /**
+   * Lets one of the {@link #blockedTimers} fire.
+   *
+   * @return a future that fails with a {@link RefusedException} if no timer with this key is
+   *     blocked
+   */
+  public CompletableFuture<@Nullable Void> retryTimer(String key) {
+    return actions.apply(access -> access.retryTimer(key));
+  }
+
   private boolean isNodeThread() {
     return engine.isEngineThread();
   }
 
   /**
    * Returns whether this node can commit calls, without waiting. It can't once it has stopped,
-   * while it waits for its store, if its state is outdated, or until its peers have {@linkplain
-   * NodeBuilder#start vouched} for its store. A restore doesn't count as down. If the database goes
-   * silent, the node notices within 13 seconds.
+   * while it {@linkplain NodeBuilder#hangTimeout hangs} or waits for its store, if its state is
+   * outdated, or until its peers have {@linkplain NodeBuilder#start vouched} for its store. A
+   * restore doesn't count as down. If the database goes silent, the node notices within 13 seconds.
    *
    * <p>Use this as a readiness check, not for liveness: restarting the process doesn't end an
    * outage of its database.
    */
   public boolean isUp() {
-    return !requests.hasEnded() && !engine.isHalted() && store.waitReason() == null && isCurrent;
+    return !requests.isStopping()
+        && !engine.isHalted()
+        && !watchdog.isHung()
+        && store.waitReason() == null
+        && isCurrent;
   }
 
   /**
@@ -325,26 +363,55 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     return requests.ended();
   }
 
-  private void end(String reason, boolean isFailure) {
-    connected.clear();
-    requests.end(reason, isFailure);
-  }
-
   /**
-   * Stops the node. All pending futures fail. Unless the node runs {@linkplain NodeBuilder#inMemory
-   * in memory}, the next start resumes from its store.
+   * Stops the node. It refuses the requests that haven't begun with {@link Reason#STOPPED}, and
+   * finishes the others, except for snapshots. If your code {@linkplain NodeBuilder#hangTimeout
+   * hangs}, its call is undone and refused, too. An outcome stays unknown only if the store, or
+   * another node in a restore, doesn't answer within five seconds.
+   *
+   * <p>Unless the node runs {@linkplain NodeBuilder#inMemory in memory}, the next start resumes
+   * from its store.
    */
   @Override
   public void close() {
+    String reason = name + " is closed";
+    requests.refuseNew(reason);
+    if (!isNodeThread()) {
+      Drain drain = new Drain(engine, watchdog);
+      drain.await(() -> !snapshots.isRestoring());
+      drain.await(driver.stop()::isDone);
+    }
+    end(reason, false, true);
+  }
+
+  /** Ends a node that can't continue. A successor needs its port and its lock at once. */
+  private void stop(String reason) {
+    LOG.log(Level.ERROR, reason);
+    end(reason, true, store.isRemote());
+  }
+
+  private void end(String reason, boolean isFailure, boolean freesResources) {
+    var unused = driver.stop();
+    watchdog.close();
+    actions.abandon(reason);
     store.stopWaiting();
-    driver.close();
-    network.close();
-    store.close();
-    end(name + " is closed", false);
+    try (Store freed = freesResources ? store : null) {
+      if (freed != null) {
+        network.close();
+      }
+    } finally {
+      connected.clear();
+      requests.end(reason, isFailure);
+    }
   }
 
   private final class Listener implements NodeListener<S, M> {
     private final LimitedLog problems = new LimitedLog();
+
+    @Override
+    public Progress progress() {
+      return watchdog.progress();
+    }
 
     @Override
     public void measured(String peer, long backlog, boolean isBlocked) {
@@ -401,16 +468,13 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     }
 
     @Override
+    public void crashed(Throwable error) {
+      watchdog.noteError(error);
+    }
+
+    @Override
     public void halted(HaltCause cause, String reason) {
-      LOG.log(Level.ERROR, reason);
-      // A successor needs the port and the lock, even if nobody closes this node.
-      try (Store remote = store.isRemote() ? store : null) {
-        if (remote != null) {
-          network.close();
-        }
-      } finally {
-        end(reason, true);
-      }
+      stop(reason);
     }
   }
 }

@@ -5,21 +5,30 @@ import cutline.api.internal.Snapshots;
 import cutline.runtime.Store;
 import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
+import cutline.runtime.node.Watchdog;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the actions of requests on a node's thread. */
+@SuppressWarnings("CollectionUndefinedEquality") // Comparing futures by identity is intended.
 final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
 
   private final Engine<S, M> engine;
   private final Store store;
+  private final Watchdog watchdog;
   private final Requests requests;
 
-  NodeActions(Engine<S, M> engine, Store store, Requests requests) {
+  /** The results of the snapshots and restores whose start is committed. */
+  private final Set<CompletableFuture<?>> underWay = ConcurrentHashMap.newKeySet();
+
+  NodeActions(Engine<S, M> engine, Store store, Watchdog watchdog, Requests requests) {
+    this.watchdog = watchdog;
     this.engine = engine;
     this.store = store;
     this.requests = requests;
@@ -33,7 +42,12 @@ final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
     if (full.isPresent()) {
       return CompletableFuture.failedFuture(full.get());
     }
-    return engine.request(action);
+    return engine.request(access -> {
+      if (requests.isStopping()) {
+        throw requests.stopped();
+      }
+      return action.apply(access);
+    });
   }
 
   @Override
@@ -44,7 +58,24 @@ final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
                   action.accept(access);
                   return true;
                 })
-            .exceptionally(result::completeExceptionally);
+            .thenRun(() -> track(result))
+            .exceptionally(failure -> {
+              result.completeExceptionally(failure);
+              return null;
+            });
+  }
+
+  private void track(CompletableFuture<?> result) {
+    underWay.add(result);
+    var unused = result.whenComplete((value, failure) -> underWay.remove(result));
+  }
+
+  /** Stops the engine for good, and ends the requests that may have taken effect. */
+  void abandon(String reason) {
+    requests.refuseNew(reason);
+    OutcomeUnknownException unknown = new OutcomeUnknownException(reason);
+    engine.abandon(unknown);
+    underWay.forEach(result -> result.completeExceptionally(unknown));
   }
 
   /** Runs an action that may change something, unless a restore is about to undo it. */
@@ -65,9 +96,17 @@ final class NodeActions<S, M> implements Snapshots.Actions<S, M> {
   }
 
   @Override
-  public void failIfStoreWaits(CompletableFuture<?> future, Duration timeout) {
+  public void failIfStuck(CompletableFuture<?> future, Duration timeout) {
     requests.whileOverdue(
-        future, timeout, () -> storeRefusal().ifPresent(future::completeExceptionally));
+        future,
+        timeout,
+        () -> {
+          storeRefusal().ifPresent(future::completeExceptionally);
+          if (watchdog.isHung()) {
+            future.completeExceptionally(
+                new RefusedException(Reason.TIMED_OUT, "no snapshot: this node hangs"));
+          }
+        });
   }
 
   private Optional<RefusedException> storeRefusal() {

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +40,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   private @Nullable StoreOpener opener;
   private String storeName = "";
   private boolean isStandby;
+  private Duration hangTimeout = Duration.ofSeconds(30);
   private @Nullable Path snapshot;
   private @Nullable Credentials credentials;
   private @Nullable Codec<S, M> codec;
@@ -61,7 +63,10 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
     return this;
   }
 
-  /** Sets the port to listen on. Without {@link #tls}, only nodes on this machine can connect. */
+  /**
+   * Sets the port to listen on. Without {@link #tls}, only nodes on this machine can connect, and
+   * the node listens on the host that its {@link #peers} entry lists with this port.
+   */
   public NodeBuilder<S, M, A> listen(int port) {
     this.port = port;
     return this;
@@ -84,7 +89,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * leave out {@link #listen(int)}.
    *
    * <p>For a node with a {@link #standby}, list every address at which it may run, as in {@code
-   * b1:7101,b2:7101}. Each process of that node then needs {@code listen}.
+   * b1:7101,b2:7101}. Each process of that node then needs {@code listen}. If a host's name has
+   * several addresses, all of them are dialed.
    *
    * @throws IllegalArgumentException if an address doesn't have the form {@code host:port}
    */
@@ -146,20 +152,48 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
     // out.
     opener =
         (report, network) ->
-            new PostgresStore(database, schema, name, isStandby, report, network::disconnectAll);
+            new PostgresStore(
+                database,
+                schema,
+                name,
+                isStandby ? this::reportStandBy : null,
+                report,
+                network::disconnectAll);
     return this;
+  }
+
+  private void reportStandBy() {
+    Node.LOG.log(Level.INFO, name + " is owned by another process, so this one stands by");
   }
 
   /**
    * Makes {@link #start} wait until no other process owns this node, and then take over. Start
    * several processes with the same settings, except for {@code listen}, and list all their
    * addresses in everyone's {@link #peers}. The first becomes the owner. Another takes over once
-   * the owner is closed, has stopped, or has lost its session with the {@linkplain
-   * #store(DataSource) database}, which this setting requires. A waiting process neither listens
-   * nor reads the state.
+   * the owner is closed, has stopped, {@linkplain #hangTimeout hangs}, has been silent for five
+   * seconds, or has lost its session with the {@linkplain #store(DataSource) database}, which this
+   * setting requires. A waiting process neither listens nor reads the state.
    */
   public NodeBuilder<S, M, A> standby() {
     isStandby = true;
+    return this;
+  }
+
+  /**
+   * Sets how long one call to your code may run before the node counts as hung; by default, 30
+   * seconds. A hung node logs its thread's stack, isn't {@linkplain Node#isUp up}, and lets a
+   * {@link #standby} take over. If none does, the node continues when the code returns. A message
+   * or timer whose handler never returns is {@linkplain BlockedChannel blocked} in the next
+   * process.
+   *
+   * @throws IllegalArgumentException if the timeout is less than a second
+   */
+  public NodeBuilder<S, M, A> hangTimeout(Duration timeout) {
+    if (timeout.toSeconds() < 1) {
+      throw new IllegalArgumentException(
+          "the hang timeout must be at least a second, not " + timeout);
+    }
+    hangTimeout = timeout;
     return this;
   }
 
@@ -265,7 +299,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       }
       Store store = opener.open(line -> Node.LOG.log(Level.WARNING, line), network);
       var node =
-          new NodeStart<>(system, name, application, chosen, peers, address, snapshot)
+          new NodeStart<>(system, name, application, chosen, peers, address, snapshot, hangTimeout)
               .run(network, store, storeName);
       if (isStandby) {
         Node.LOG.log(Level.INFO, "{0} is now owned by this process", name);
@@ -306,7 +340,12 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       }
     });
     List<InetSocketAddress> own = peers.get(name);
-    return new InetSocketAddress(own == null ? "localhost" : own.getFirst().getHostString(), port);
+    if (own == null) {
+      return new InetSocketAddress("localhost", port);
+    }
+    List<InetSocketAddress> listed = own.stream().filter(each -> each.getPort() == port).toList();
+    return new InetSocketAddress(
+        (listed.size() == 1 ? listed : own).getFirst().getHostString(), port);
   }
 
   private static boolean isHere(String host) {

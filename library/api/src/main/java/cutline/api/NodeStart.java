@@ -8,10 +8,12 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
 import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.StoredProcess;
+import cutline.runtime.node.Watchdog;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -32,29 +34,33 @@ record NodeStart<S, M, A extends Application<S, M>>(
     Codec<S, M> codec,
     Map<String, List<InetSocketAddress>> peers,
     InetSocketAddress address,
-    @Nullable Path snapshot) {
+    @Nullable Path snapshot,
+    Duration hangTimeout) {
 
   /** Returns the running node, or closes the store. {@code storeName} is for errors. */
   Node<S, M, A> run(Network network, Store store, String storeName) throws IOException {
+    Watchdog watchdog = new Watchdog(name, store, hangTimeout, Node.LOG);
     try {
-      return start(network, store);
+      return start(network, store, watchdog);
     } catch (Store.StoreException e) {
+      watchdog.close();
       store.close();
       throw new IOException("%s can't use %s: %s".formatted(name, storeName, e.getMessage()), e);
     } catch (Throwable e) {
+      watchdog.close();
       store.close();
       throw e;
     }
   }
 
-  private Node<S, M, A> start(Network network, Store store)
+  private Node<S, M, A> start(Network network, Store store, Watchdog watchdog)
       throws IOException, Store.StoreException {
     List<InetSocketAddress> rivals = findRivals(network, store);
     Endpoint endpoint = Endpoint.forPeers();
     network.listen(
         address,
         connection -> {
-          if (Node.waitsForDatabase(store)) {
+          if (Node.isCutOff(store, watchdog)) {
             connection.close(); // Otherwise, the peer would wait for a hello.
           }
           return endpoint.accepted(connection);
@@ -65,9 +71,17 @@ record NodeStart<S, M, A extends Application<S, M>>(
     NodeConfig config = NodeConfig.of(fillIfNew(store, names), name, topology);
     Map<String, List<InetSocketAddress>> others = new TreeMap<>(peers);
     others.put(name, rivals);
-    PeerAddresses transport = new PeerAddresses(network, others);
+    PeerAddresses transport = new PeerAddresses(network, others, PeerAddresses::resolve);
     return new Node<>(
-        config, application, codec, store, network, transport, endpoint, !rivals.isEmpty());
+        config,
+        application,
+        codec,
+        store,
+        watchdog,
+        network,
+        transport,
+        endpoint,
+        !rivals.isEmpty());
   }
 
   /**
@@ -76,11 +90,17 @@ record NodeStart<S, M, A extends Application<S, M>>(
    * those vouch for each other. A rival that has owned this same store soon stops by itself.
    */
   private List<InetSocketAddress> findRivals(Network network, Store store) {
-    List<InetSocketAddress> own = peers.getOrDefault(name, List.of());
-    if (own.size() < 2 || store.isInPlace()) {
+    if (store.isInPlace()) {
       return List.of();
     }
-    List<InetSocketAddress> rivals = PeerAddresses.listening(network, name, own);
+    List<InetSocketAddress> own =
+        peers.getOrDefault(name, List.of()).stream()
+            .map(PeerAddresses::resolve)
+            .flatMap(List::stream)
+            .toList();
+    // With several addresses, the other process may be on another machine, and leave the port free.
+    List<InetSocketAddress> rivals =
+        own.size() < 2 ? List.of() : PeerAddresses.listening(network, name, own);
     for (InetSocketAddress rival : rivals) {
       Node.LOG.log(
           Level.WARNING,

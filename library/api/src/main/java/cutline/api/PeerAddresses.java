@@ -5,22 +5,19 @@ import cutline.runtime.DialFailure;
 import cutline.runtime.Network;
 import cutline.runtime.Transport;
 import cutline.runtime.node.Endpoint;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Dials peers that may run at any of several addresses.
- *
- * <p>A dial fails only once all addresses have failed, because the node may then skip the peer. The
- * next dial starts after the address that was last reached, because a process that has been
- * replaced may still accept connections.
- */
+/** Dials peers that may run at any of several addresses, or of several addresses of a name. */
 final class PeerAddresses implements Transport {
 
   /**
@@ -28,13 +25,27 @@ final class PeerAddresses implements Transport {
    */
   private static final Pattern ADDRESS = Pattern.compile("([\\w.-]+|\\[[\\w:.%]+]):(\\d{1,5})");
 
+  /** A name's addresses can keep changing, so the oldest winners are forgotten. */
+  private static final int MAX_WINNERS = 32;
+
   private record Turn(String peer, boolean isQuestion) {}
 
   private final Network network;
+  private final Function<InetSocketAddress, List<InetSocketAddress>> resolver;
   private final Map<String, List<InetSocketAddress>> addresses;
-  private final Map<Turn, Integer> lastReached = new ConcurrentHashMap<>();
 
-  PeerAddresses(Network network, Map<String, List<InetSocketAddress>> addresses) {
+  /** How many addresses each name had when it was last resolved. */
+  private final Map<InetSocketAddress, Integer> counts = new ConcurrentHashMap<>();
+
+  /** The addresses that have won an {@link AddressRace}, the most recent one last. */
+  private final Map<Turn, List<InetSocketAddress>> winners = new ConcurrentHashMap<>();
+
+  /** {@code resolver} is {@link #resolve}, except in tests. */
+  PeerAddresses(
+      Network network,
+      Map<String, List<InetSocketAddress>> addresses,
+      Function<InetSocketAddress, List<InetSocketAddress>> resolver) {
+    this.resolver = resolver;
     this.network = network;
     this.addresses = Map.copyOf(addresses);
   }
@@ -51,6 +62,21 @@ final class PeerAddresses implements Transport {
           "the address of %s is '%s', not host:port".formatted(peer, address));
     }
     return InetSocketAddress.createUnresolved(parts.group(1), Integer.parseInt(parts.group(2)));
+  }
+
+  /** Returns the addresses of a name that has several. Otherwise, messages should show the name. */
+  static List<InetSocketAddress> resolve(InetSocketAddress name) {
+    try {
+      InetAddress[] hosts = InetAddress.getAllByName(name.getHostString());
+      return hosts.length == 1
+          ? List.of(name)
+          : Stream.of(hosts)
+              .map(
+                  host -> InetSocketAddress.createUnresolved(host.getHostAddress(), name.getPort()))
+              .toList();
+    } catch (UnknownHostException e) {
+      return List.of(name);
+    }
   }
 
   /** Returns those of these addresses at which a process with this name is listening. */
@@ -81,45 +107,41 @@ final class PeerAddresses implements Transport {
 
   @Override
   public int addresses(String peer) {
-    return addresses.getOrDefault(peer, List.of()).size();
+    return addresses.getOrDefault(peer, List.of()).stream()
+        .mapToInt(name -> counts.getOrDefault(name, 1))
+        .sum();
   }
 
   @Override
   public void dial(String peer, Dialer dialer) {
-    dial(
-        peer,
-        lastReached.getOrDefault(new Turn(peer, dialer.isQuestion()), -1) + 1,
-        List.of(),
-        dialer);
+    List<InetSocketAddress> names = addresses.getOrDefault(peer, List.of());
+    Turn turn = new Turn(peer, dialer.isQuestion());
+    List<InetSocketAddress> earlier = winners.getOrDefault(turn, List.of());
+    AddressRace race =
+        new AddressRace(
+            network,
+            peer,
+            dialer,
+            names.size(),
+            earlier,
+            winner -> winners.put(turn, withLast(earlier, winner)));
+    for (InetSocketAddress name : names) {
+      // Resolving can be slow, so each name gets its own thread.
+      Thread.ofPlatform()
+          .daemon()
+          .name("cutline-resolve")
+          .start(() -> {
+            List<InetSocketAddress> resolved = resolver.apply(name);
+            counts.put(name, resolved.size());
+            race.enter(resolved);
+          });
+    }
   }
 
-  private void dial(String peer, int next, List<DialFailure> failures, Dialer dialer) {
-    List<InetSocketAddress> all = addresses.getOrDefault(peer, List.of());
-    if (failures.size() == all.size()) {
-      dialer.failed(
-          new DialFailure(
-              String.join("; ", failures.stream().map(DialFailure::reason).sorted().toList()),
-              failures.stream().allMatch(DialFailure::isAbsent)));
-      return;
-    }
-    int index = next % all.size();
-    Dialer one =
-        new Dialer() {
-          @Override
-          public Receiver connected(Connection connection) {
-            lastReached.put(new Turn(peer, dialer.isQuestion()), index);
-            return dialer.connected(connection);
-          }
-
-          @Override
-          public void failed(DialFailure failure) {
-            dial(
-                peer,
-                index + 1,
-                Stream.concat(failures.stream(), Stream.of(failure)).toList(),
-                dialer);
-          }
-        };
-    network.transport(Map.of(peer, all.get(index))).dial(peer, one);
+  private static List<InetSocketAddress> withLast(
+      List<InetSocketAddress> earlier, InetSocketAddress winner) {
+    Stream<InetSocketAddress> others =
+        earlier.stream().skip(earlier.size() / MAX_WINNERS).filter(each -> !each.equals(winner));
+    return Stream.concat(others, Stream.of(winner)).toList();
   }
 }

@@ -6,8 +6,8 @@ public final class RefusedException extends RuntimeException {
   /** Why a request was refused. */
   public enum Reason {
     /**
-     * A restore or too many snapshots are running, or a channel is blocked or holds too much for a
-     * snapshot.
+     * Too many calls are waiting, a restore or too many snapshots are running, or a channel is
+     * blocked or holds too much for a snapshot.
      */
     BUSY,
     /**
@@ -27,13 +27,13 @@ public final class RefusedException extends RuntimeException {
     PEER_OFFLINE,
     /** Some nodes didn't deliver their part of a snapshot in time. */
     TIMED_OUT,
-    /** No restorable snapshot, or no message that blocks a channel, has this id. */
+    /** There is no such restorable snapshot, blocked message or blocked timer. */
     NOT_FOUND,
     /** The snapshot, restore or delivery started, but had to be abandoned. */
     FAILED,
     /** This node was started from an empty or old store. Start it from the current one. */
     OUTDATED_STATE,
-    /** This node has stopped. See {@link Node#ended}. */
+    /** This node has stopped, or is being closed. See {@link Node#ended}. */
     STOPPED
   }
 

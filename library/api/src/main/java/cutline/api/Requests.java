@@ -3,7 +3,7 @@ package cutline.api;
 import cutline.api.RefusedException.Reason;
 import cutline.api.internal.Adapters;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
@@ -11,9 +11,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +22,13 @@ import org.jspecify.annotations.Nullable;
  * the node's thread, so that callbacks can't block it. The threads for results and timeouts belong
  * to the node, because other code in the JVM can keep the common pool busy.
  */
-@SuppressWarnings("CollectionUndefinedEquality") // Comparing futures by identity is intended.
 final class Requests {
+
+  /** This many requests take about a third of a heap of 256 MB. */
+  static final int MAX_PENDING = 131_072;
+
+  private static final String TOO_MANY =
+      "%,d calls are already waiting (the maximum): try again later".formatted(MAX_PENDING);
 
   private static final long OVERDUE_INTERVAL = Duration.ofMillis(250).toNanos();
 
@@ -39,12 +44,12 @@ final class Requests {
           Thread.ofPlatform().name("cutline-timeouts").daemon().factory(),
           new ThreadPoolExecutor.DiscardPolicy());
 
-  /** The pending futures, each with the exception that it fails with if the node stops. */
-  private final Map<CompletableFuture<?>, Function<String, RuntimeException>> pending =
-      new ConcurrentHashMap<>();
+  private final Set<Pending<?>> pending = ConcurrentHashMap.newKeySet();
 
-  /** Why the node has stopped, in a sentence; {@code null} while the node is running. */
-  private final AtomicReference<@Nullable String> end = new AtomicReference<>();
+  /** Why new requests are refused, in a sentence; {@code null} while the node accepts them. */
+  private final AtomicReference<@Nullable String> stopReason = new AtomicReference<>();
+
+  private final AtomicBoolean hasEnded = new AtomicBoolean();
 
   private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
@@ -61,46 +66,66 @@ final class Requests {
     var unused = future.whenComplete((result, failure) -> task.cancel(false));
   }
 
-  /** Starts a request that may have taken effect if the node stops. */
-  <T extends @Nullable Object> CompletableFuture<T> change(Supplier<CompletableFuture<T>> request) {
-    return start(request, OutcomeUnknownException::new);
+  /** Starts a request that changes nothing, so that its outcome is never unknown. */
+  <T extends @Nullable Object> CompletableFuture<T> query(Supplier<CompletableFuture<T>> request) {
+    return start(request, true);
   }
 
-  /** Starts a request that changes nothing. */
-  <T extends @Nullable Object> CompletableFuture<T> query(Supplier<CompletableFuture<T>> request) {
-    return start(request, why -> new RefusedException(Reason.STOPPED, why));
+  /** Starts a request that may change something. */
+  <T extends @Nullable Object> CompletableFuture<T> change(Supplier<CompletableFuture<T>> request) {
+    return start(request, false);
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> start(
-      Supplier<CompletableFuture<T>> request, Function<String, RuntimeException> ifStopped) {
+      Supplier<CompletableFuture<T>> request, boolean isQuery) {
     if (isNodeThread.getAsBoolean()) {
       throw new IllegalStateException(
           "an application must not call its own node: use the context instead, and never block");
+    } else if (isStopping()) {
+      return CompletableFuture.failedFuture(stopped());
+    } else if (pending.size() >= MAX_PENDING) {
+      return CompletableFuture.failedFuture(new RefusedException(Reason.BUSY, TOO_MANY));
     }
-    String earlier = end.get();
-    if (earlier != null) {
-      return CompletableFuture.failedFuture(new RefusedException(Reason.STOPPED, earlier));
+    Pending<T> added = new Pending<>(request.get(), isQuery);
+    pending.add(added);
+    var unused = added.source.whenCompleteAsync(added::passOn, results);
+    if (hasEnded.get()) {
+      added.end();
     }
-    CompletableFuture<T> promise = new CompletableFuture<>();
-    pending.put(promise, ifStopped);
-    var unusedRemoval = promise.whenComplete((result, failure) -> pending.remove(promise));
-    var unused =
-        request
-            .get()
-            .whenCompleteAsync(
-                (value, failure) -> {
-                  if (failure == null) {
-                    promise.complete(value);
-                  } else {
-                    promise.completeExceptionally(Adapters.forUser(failure));
-                  }
-                },
-                results);
-    String reason = end.get();
-    if (reason != null) {
-      promise.completeExceptionally(ifStopped.apply(reason));
+    return added.promise;
+  }
+
+  /** A request counts until the node is done with it, even if its caller has given up earlier. */
+  private final class Pending<T extends @Nullable Object> {
+    final CompletableFuture<T> source;
+    final CompletableFuture<T> promise = new CompletableFuture<>();
+    final boolean isQuery;
+
+    Pending(CompletableFuture<T> source, boolean isQuery) {
+      this.source = source;
+      this.isQuery = isQuery;
     }
-    return promise;
+
+    void passOn(T value, @Nullable Throwable failure) {
+      pending.remove(this);
+      if (failure == null) {
+        promise.complete(value);
+      } else {
+        Throwable cause = Adapters.forUser(failure);
+        promise.completeExceptionally(
+            isQuery && cause instanceof OutcomeUnknownException ? stopped() : cause);
+      }
+    }
+
+    void end() {
+      source.completeExceptionally(stopped());
+      var unused = source.whenComplete(this::passOn);
+    }
+  }
+
+  /** Returns the refusal for a request that hasn't begun before {@link #refuseNew}. */
+  RefusedException stopped() {
+    return new RefusedException(Reason.STOPPED, String.valueOf(stopReason.get()));
   }
 
   /** Returns a future that {@link #end} completes. */
@@ -108,13 +133,22 @@ final class Requests {
     return ended.copy();
   }
 
-  boolean hasEnded() {
-    return end.get() != null;
+  boolean isStopping() {
+    return stopReason.get() != null;
   }
 
-  /** Makes all pending and later requests fail. Only the first call has an effect. */
+  /** Refuses all later requests. Only the first reason counts. */
+  void refuseNew(String reason) {
+    stopReason.compareAndSet(null, reason);
+  }
+
+  /**
+   * Refuses the requests that are still pending, so first end those that may have taken effect.
+   * Only the first call has an effect.
+   */
   void end(String reason, boolean isFailure) {
-    if (!end.compareAndSet(null, reason)) {
+    refuseNew(reason);
+    if (hasEnded.getAndSet(true)) {
       return;
     }
     var unused =
@@ -128,6 +162,6 @@ final class Requests {
             results);
     results.shutdown();
     timer.shutdown();
-    pending.forEach((each, ifStopped) -> each.completeExceptionally(ifStopped.apply(reason)));
+    pending.forEach(Pending::end);
   }
 }

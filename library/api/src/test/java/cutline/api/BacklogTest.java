@@ -104,7 +104,7 @@ class BacklogTest {
     atB.handler = (message, _) -> order.add(message);
     b.run((_, context) -> context.send("A", 1)).join();
     await().atMost(TIMEOUT).until(() -> atA.count.get() == 1);
-    assertRefused(a.snapshot(Duration.ofMillis(100)), Reason.TIMED_OUT, "not today");
+    assertRefused(a.snapshot(TIMEOUT), Reason.BUSY, "not today");
     assertRefused(b.snapshot(TIMEOUT), Reason.BUSY, "channel A→B is blocked");
     assertThat(order).isEmpty();
     assertThat(b.blockedChannels().join())

@@ -11,6 +11,7 @@ import cutline.runtime.Batch;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
 import cutline.runtime.node.Endpoint;
+import cutline.runtime.node.Watchdog;
 import cutline.tcp.TcpNetwork;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +58,7 @@ class FullDiskTest {
             new CutlineTest.Counter(),
             Codec.json(CutlineTest.Counter.State.class, Integer.class),
             disk,
+            new Watchdog("A", disk, Duration.ofSeconds(30), Node.LOG),
             new TcpNetwork(1, ConnectionLimits.DEFAULT, null),
             (_, _) -> {},
             Endpoint.forPeers(),

@@ -17,6 +17,7 @@ class GuideTest {
 
   private static final Path TUTORIAL = Path.of("../../docs/use/library.md");
   private static final Path OPERATIONS = TUTORIAL.resolveSibling("library-operations.md");
+  private static final Path STANDBY = TUTORIAL.resolveSibling("standby.md");
   private static final Path REFERENCE = TUTORIAL.resolveSibling("library-reference.md");
 
   @Test
@@ -49,7 +50,10 @@ class GuideTest {
   @Test
   void allSnippetsCompile(@TempDir Path directory) throws Exception {
     String pages =
-        Files.readString(TUTORIAL) + Files.readString(OPERATIONS) + Files.readString(REFERENCE);
+        Files.readString(TUTORIAL)
+            + Files.readString(OPERATIONS)
+            + Files.readString(STANDBY)
+            + Files.readString(REFERENCE);
     List<String> blocks = javaBlocks(pages);
     assertThat(blocks).hasSizeGreaterThan(1);
     String source =

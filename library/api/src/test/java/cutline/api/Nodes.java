@@ -48,8 +48,13 @@ final class Nodes implements AutoCloseable {
   /** Starts a node, after stopping the earlier one with this name. */
   <S, M, A extends Application<S, M>> Node<S, M, A> start(
       String name, A application, Codec<S, M> codec) throws IOException {
+    return start(name, builder(name, application, codec));
+  }
+
+  <S, M, A extends Application<S, M>> Node<S, M, A> start(String name, NodeBuilder<S, M, A> builder)
+      throws IOException {
     Optional.ofNullable(running.remove(name)).ifPresent(Node::close);
-    var node = builder(name, application, codec).start();
+    var node = builder.start();
     running.put(name, node);
     return node;
   }

@@ -12,20 +12,32 @@ import cutline.tcp.TcpNetwork;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class PeerAddressesTest {
 
-  @AutoClose private final Network network = new TcpNetwork(1, ConnectionLimits.DEFAULT, null);
+  private static final Duration NEVER = Duration.ofDays(1);
+
+  /** It never gives up on a silent process. */
+  @AutoClose
+  private final Network network =
+      new TcpNetwork(1, new ConnectionLimits(NEVER, NEVER, 16, 16, 1 << 20), null);
+
   private final List<String> addresses =
       Nodes.freePorts(3).stream().map(port -> "127.0.0.1:" + port).toList();
   private final List<InetSocketAddress> parsed =
       PeerAddresses.parse("B", String.join(",", addresses));
-  private final PeerAddresses transport = new PeerAddresses(network, Map.of("B", parsed));
+  private PeerAddresses transport =
+      new PeerAddresses(network, Map.of("B", parsed), PeerAddresses::resolve);
 
   private void listen(int index) throws IOException {
     network.listen(
@@ -34,10 +46,10 @@ class PeerAddressesTest {
   }
 
   private String dial() {
-    return dial(false);
+    return dial(false).join();
   }
 
-  private String dial(boolean isQuestion) {
+  private CompletableFuture<String> dial(boolean isQuestion) {
     CompletableFuture<String> reached = new CompletableFuture<>();
     transport.dial(
         "B",
@@ -58,7 +70,7 @@ class PeerAddressesTest {
             reached.complete("none");
           }
         });
-    return reached.join();
+    return reached;
   }
 
   @Test
@@ -73,8 +85,49 @@ class PeerAddressesTest {
   @Test
   void questionsInBetweenKeepNoDialFromAnAddress() throws IOException {
     listen(0);
+    assertThat(List.of(dial(), dial(true).join())).containsOnly(addresses.get(0));
     listen(1);
-    assertThat(List.of(dial(), dial(true), dial(), dial(true)))
-        .containsExactly(addresses.get(0), addresses.get(0), addresses.get(1), addresses.get(1));
+    assertThat(List.of(dial(), dial(true).join(), dial(), dial(true).join()))
+        .containsExactly(addresses.get(1), addresses.get(1), addresses.get(0), addresses.get(0));
+  }
+
+  @Test
+  void everyAddressOfANameIsDialed() throws IOException {
+    transport =
+        new PeerAddresses(network, Map.of("B", PeerAddresses.parse("B", "all:1")), _ -> parsed);
+    listen(2);
+    assertThat(dial()).isEqualTo(addresses.get(2));
+    assertThat(transport.addresses("B")).isEqualTo(3);
+  }
+
+  @Test
+  void aDialThatWaitsForAFrozenProcessStillFindsItsSuccessor() throws Exception {
+    try (var frozen =
+        new ServerSocket(parsed.get(0).getPort(), 9, InetAddress.getLoopbackAddress())) {
+      CompletableFuture<String> reached = dial(false);
+      try (var _ = frozen.accept()) {
+        listen(1);
+        assertThat(reached.get()).isEqualTo(addresses.get(1));
+        assertThat(dial()).isEqualTo(addresses.get(1));
+      }
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX) // Other systems have only one loopback address.
+  void aNodeListensOnTheHostThatIsListedWithItsPort() throws IOException {
+    List<String> ports = Nodes.freePorts(2);
+    String own = "127.0.0.1:%s,127.0.0.2:%s".formatted(ports.get(0), ports.get(1));
+    int port = Integer.parseInt(ports.get(1));
+    try (var _ =
+            Cutline.node("C", new CutlineTest.Counter())
+                .peers(Map.of("C", own))
+                .listen(port)
+                .codec(Codec.json(CutlineTest.Counter.State.class, Integer.class))
+                .inMemory()
+                .start();
+        var socket = new Socket("127.0.0.2", port)) {
+      assertThat(socket.isConnected()).isTrue();
+    }
   }
 }

@@ -27,15 +27,24 @@ final class Database {
     void run(Session session) throws SQLException, StoreException;
   }
 
+  /** Statements that can be repeated. */
+  interface Work<T> {
+    T run(Session session) throws SQLException;
+  }
+
   private final DataSource source;
   private final Sql configure;
   private final String member;
   private final Consumer<String> report;
   private final Runnable onWait;
+  private final ServerWarnings warnings;
   private final CountDownLatch givenUp = new CountDownLatch(1);
 
-  /** {@code null} after an error. */
-  private @Nullable Session session;
+  /** {@code null} after an error that has cost the session. */
+  private volatile @Nullable Session session;
+
+  /** How long to wait for the current statement. A huge batch may just need more time. */
+  private Duration timeout = ANSWER_TIMEOUT;
 
   /** Why no more statements can run; {@code null} while they can. */
   private @Nullable String endReason;
@@ -55,6 +64,7 @@ final class Database {
     this.member = member;
     this.report = report;
     this.onWait = onWait;
+    this.warnings = new ServerWarnings(report);
   }
 
   /**
@@ -62,45 +72,61 @@ final class Database {
    * because its lag would look like lost commits.
    */
   synchronized Session connect() throws SQLException {
-    Session made = new Session(this::hasGivenUp);
+    Session made = new Session(this::hasGivenUp, warnings);
     session = made;
     made.connect(source, CONNECT_TIMEOUT);
     if ((Boolean) made.execute(Statements.IS_READ_ONLY, ANSWER_TIMEOUT).getFirst()[0]) {
-      throw new SQLException("the server is read-only", SqlErrors.READ_ONLY);
+      throw SqlErrors.readOnly();
     }
     Poolers.requireOwnSession(made, source);
     return made;
   }
 
-  /** Repeats the statements on new sessions until they succeed, or never can. */
-  synchronized List<Object[]> execute(Sql sql, Recovery recovery) throws StoreException {
+  List<Object[]> execute(Sql sql, Recovery recovery) throws StoreException {
+    return run(current -> current.execute(sql, timeout), recovery);
+  }
+
+  /**
+   * Repeats the work until it succeeds, or never can. It keeps the session if possible, because
+   * ending that would hand the lock to a standby node.
+   */
+  synchronized <T> T run(Work<T> work, Recovery recovery) throws StoreException {
     if (endReason != null) {
       throw new StoreException(endReason);
     }
-    Duration timeout = ANSWER_TIMEOUT;
+    timeout = ANSWER_TIMEOUT;
+    boolean needsRecovery = false;
     try {
       while (true) {
         try {
           Session current = session;
           if (current == null) {
             current = reconnect();
-            recovery.run(current);
+            needsRecovery = true;
           }
-          List<Object[]> rows = current.execute(sql, timeout);
+          if (needsRecovery) {
+            recovery.run(current);
+            needsRecovery = false;
+          }
+          T result = work.run(current);
           if (waitReason != null) {
             report.accept(member + " has its database again, and continues");
             waitReason = null;
             logged.clear();
           }
-          return rows;
+          return result;
         } catch (SQLException e) {
           // After a failed check, the recovery finds out the reason.
           if (!SqlErrors.isTransient(e) && !Statements.CHECK_FAILED.equals(e.getSQLState())) {
             throw new StoreException(SqlErrors.withRemedy(e), e);
           }
+          Session failed = session;
+          if (failed != null && !(SqlErrors.sparesSession(e) && failed.rollBack(ANSWER_TIMEOUT))) {
+            disconnect();
+          }
           pauseAfter(e);
           if (e instanceof SQLTimeoutException) {
-            timeout = timeout.plus(ANSWER_TIMEOUT); // A huge batch may just need more time.
+            timeout = timeout.plus(ANSWER_TIMEOUT);
           }
         }
       }
@@ -118,13 +144,13 @@ final class Database {
         made.execute(configure, ANSWER_TIMEOUT);
         return made;
       } catch (SQLException e) {
+        disconnect();
         pauseAfter(e);
       }
     }
   }
 
   private void pauseAfter(SQLException e) throws StoreException {
-    disconnect();
     if (!Statements.CHECK_FAILED.equals(e.getSQLState())
         && !hasGivenUp()
         && !Thread.currentThread().isInterrupted()) {
@@ -157,6 +183,13 @@ final class Database {
     return waitReason;
   }
 
+  void pulse() {
+    Session current = session;
+    if (current != null) {
+      current.pulse();
+    }
+  }
+
   void stopWaiting() {
     givenUp.countDown();
   }
@@ -166,8 +199,9 @@ final class Database {
   }
 
   private void disconnect() {
-    if (session != null) {
-      session.close();
+    Session old = session;
+    if (old != null) {
+      old.close();
       session = null;
     }
   }

@@ -32,7 +32,7 @@ final class Poolers {
 
   /** A transaction pooler lends our idle session to a second client, or gives us another one. */
   private static boolean isShared(Session session, int pid, DataSource source) throws SQLException {
-    try (Session second = new Session(() -> false)) {
+    try (Session second = new Session(() -> false, new ServerWarnings(line -> {}))) {
       second.connect(source, PROBE_TIMEOUT);
       if (pid(second, PROBE_TIMEOUT) == pid) {
         return true;

@@ -9,7 +9,6 @@ import cutline.runtime.Store.StoreException;
 import cutline.runtime.Utf8Keys;
 import java.security.SecureRandom;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -31,20 +30,16 @@ import org.jspecify.annotations.Nullable;
  * then, it only reads, so it can fail without harming the previous owner. And by the same rule, its
  * claim fails if anybody has committed since it began to read.
  *
- * <p>An advisory lock decides which process may try. Safety doesn't depend on it, because a session
- * can break at any time, and then loses the lock.
+ * <p>A {@link MemberLock} decides which process may try. Safety doesn't depend on it, because a
+ * session can break at any time, and then loses the lock.
  */
 public final class PostgresStore implements Store {
-
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
-  /** An idle owner takes up to three seconds to notice that an outage has ended its session. */
-  private static final Duration HEAD_START = Duration.ofSeconds(5);
 
   private final Database database;
   private final String member;
   private final Consumer<String> report;
   private final Statements statements;
+  private final MemberLock lock;
 
   /** What this process found at its start. */
   private final Place place;
@@ -61,9 +56,9 @@ public final class PostgresStore implements Store {
   /**
    * Takes a member's lock, but doesn't claim the state yet. Creates the tables if they are missing.
    *
-   * @param standsBy whether to wait while another process has the lock; an interrupt ends the wait
-   * @param report is told when a wait for the lock starts, when one for the server starts and ends,
-   *     and what an operator has decided
+   * @param onStandBy runs if another process has the lock, before this one waits for it until it is
+   *     interrupted; {@code null} to fail instead
+   * @param report is told when a wait for the server starts and ends, and of other problems
    * @param onWait runs after each failure during such a wait, once {@link #waitReason} is set
    * @throws StoreException if the server can't be used now, another process runs this member, or
    *     confirmed commits may have been lost
@@ -72,7 +67,7 @@ public final class PostgresStore implements Store {
       DataSource source,
       Schema schema,
       String member,
-      boolean standsBy,
+      @Nullable Runnable onStandBy,
       Consumer<String> report,
       Runnable onWait)
       throws StoreException {
@@ -86,12 +81,13 @@ public final class PostgresStore implements Store {
       statements = new Statements(schema.find(first, member), member, self);
       first.execute(configure, ANSWER_TIMEOUT);
       prepare(first);
-      if (standsBy) {
-        awaitLock();
+      lock = new MemberLock(database, statements, report);
+      if (onStandBy != null) {
+        lock.standBy(onStandBy);
       } else {
-        lockOrFail(first);
+        lock.takeOrFail(first);
       }
-      head = Head.of(database.execute(statements.register(), this::lock).getFirst());
+      head = Head.of(database.execute(statements.register(), this::takeLockBack).getFirst());
       place = Place.of(database.execute(statements.readPlace(), this::recover).getFirst());
       place.requireNoLoss(statements);
       isPlaced = place.isInPlace();
@@ -108,7 +104,7 @@ public final class PostgresStore implements Store {
   public static PostgresStore open(
       DataSource source, Schema schema, String member, Consumer<String> report)
       throws StoreException {
-    PostgresStore store = new PostgresStore(source, schema, member, false, report, () -> {});
+    PostgresStore store = new PostgresStore(source, schema, member, null, report, () -> {});
     store.checkOwner();
     return store;
   }
@@ -124,37 +120,9 @@ public final class PostgresStore implements Store {
     first.execute(statements.checkPrivileges(), ANSWER_TIMEOUT);
   }
 
-  private void awaitLock() throws StoreException {
-    if (!tryLock()) {
-      report.accept(member + " is owned by another process, so this one stands by");
-      do {
-        database.pause(POLL_INTERVAL);
-      } while (!tryLock());
-    }
-  }
-
-  /** After an outage, the owner has lost its lock, too, and must be able to take it back. */
-  private boolean tryLock() throws StoreException {
-    Database.Recovery giveHeadStart = session -> database.pause(HEAD_START);
-    return (Boolean) database.execute(statements.tryLock(), giveHeadStart).getFirst()[0];
-  }
-
-  private void lock(Session session) throws SQLException {
-    session.execute(statements.lock(), ANSWER_TIMEOUT);
-  }
-
-  /** Only at first. Later, this process's own abandoned session may be holding the lock. */
-  private void lockOrFail(Session first) throws SQLException, StoreException {
-    try {
-      lock(first);
-    } catch (SQLException e) {
-      if (!SqlErrors.LOCKED.equals(e.getSQLState())) {
-        throw e;
-      }
-      throw new StoreException(
-          member
-              + " is already in use by another process. If that process is gone, try again in a minute, with any synchronous standby server running. Behind a proxy, end its session with pg_terminate_backend",
-          e);
+  private void takeLockBack(Session session) throws SQLException, StoreException {
+    while (!lock.takeBack(session)) {
+      // Until this process has read the member's row, it doesn't matter who has changed that.
     }
   }
 
@@ -162,6 +130,18 @@ public final class PostgresStore implements Store {
    * Reads the row first, because a process that has replaced this one would never free the lock.
    */
   private void recover(Session session) throws SQLException, StoreException {
+    Head stored;
+    do {
+      stored = requireOwnHead(session);
+    } while (!lock.takeBack(session));
+    if (isOwner()) {
+      // Only an owner knows that a failover has lost nothing, so it records the new server.
+      isSynchronous =
+          isSynchronous(session.execute(statements.recordPlace(stored, isPlaced), ANSWER_TIMEOUT));
+    }
+  }
+
+  private Head requireOwnHead(Session session) throws SQLException, StoreException {
     List<Object[]> found = session.execute(statements.readHead(), ANSWER_TIMEOUT);
     Head stored = found.isEmpty() ? new Head(0, 0) : Head.of(found.getFirst());
     if (found.isEmpty() || stored.commits() < head.commits()) {
@@ -177,12 +157,7 @@ public final class PostgresStore implements Store {
                   : "another process has changed the state of %s during this start; start again")
               .formatted(member));
     }
-    lock(session);
-    if (isOwner()) {
-      // Only an owner knows that a failover has lost nothing, so it records the new server.
-      isSynchronous =
-          isSynchronous(session.execute(statements.recordPlace(stored, isPlaced), ANSWER_TIMEOUT));
-    }
+    return stored;
   }
 
   private boolean isOwner() {
@@ -284,6 +259,11 @@ public final class PostgresStore implements Store {
   @Override
   public @Nullable String waitReason() {
     return database.waitReason();
+  }
+
+  @Override
+  public void pulse() {
+    database.pulse();
   }
 
   @Override

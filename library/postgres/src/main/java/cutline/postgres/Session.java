@@ -6,7 +6,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientException;
-import java.sql.SQLWarning;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +16,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 
@@ -30,11 +32,14 @@ final class Session implements AutoCloseable {
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("postgresql").daemon().factory());
   private final CompletableFuture<Connection> connection = new CompletableFuture<>();
+  private final AtomicBoolean isPulsing = new AtomicBoolean();
   private final BooleanSupplier givesUp;
+  private final ServerWarnings warnings;
 
   /** While the caller waits, {@code givesUp} is asked once a second. */
-  Session(BooleanSupplier givesUp) {
+  Session(BooleanSupplier givesUp, ServerWarnings warnings) {
     this.givesUp = givesUp;
+    this.warnings = warnings;
   }
 
   void connect(DataSource source, Duration timeout) throws SQLException {
@@ -85,17 +90,52 @@ final class Session implements AutoCloseable {
               statement.setObject(i + 1, sql.parameters().get(i));
             }
             boolean hasRows = statement.execute();
-            // If its wait for the standby is canceled, a commit succeeds with only a warning.
-            SQLWarning warning = statement.getWarnings();
-            if (warning != null) {
-              throw new SQLTransientException(warning.getMessage(), warning);
-            }
+            warnings.check(statement.getWarnings());
             while (!hasRows && statement.getUpdateCount() >= 0) {
               hasRows = statement.getMoreResults();
             }
             return hasRows ? rows(statement.getResultSet()) : List.of();
           }
         });
+  }
+
+  /**
+   * Ends a transaction that an error has interrupted, if any. Returns whether the session works.
+   */
+  boolean rollBack(Duration timeout) {
+    try {
+      return await(
+          timeout,
+          () -> {
+            try (Statement statement = connection.join().createStatement()) {
+              statement.execute("ROLLBACK");
+              return true;
+            }
+          });
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+
+  /** Sends an empty query in the background, unless the last one is still waiting. */
+  void pulse() {
+    if (connection.isDone() && isPulsing.compareAndSet(false, true)) {
+      try {
+        thread.execute(this::sendPulse);
+      } catch (RejectedExecutionException e) {
+        // The session has been closed.
+      }
+    }
+  }
+
+  private void sendPulse() {
+    try {
+      var unused = connection.join().isValid(0);
+    } catch (SQLException e) {
+      // The next statement fails, too.
+    } finally {
+      isPulsing.set(false);
+    }
   }
 
   private static List<Object[]> rows(ResultSet result) throws SQLException {

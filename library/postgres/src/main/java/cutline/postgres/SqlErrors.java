@@ -2,6 +2,7 @@ package cutline.postgres;
 
 import java.net.UnknownHostException;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientException;
 import java.util.List;
 
@@ -22,6 +23,20 @@ final class SqlErrors {
       List.of("08", "40", "53", "57", "58", READ_ONLY, LOCKED);
 
   private SqlErrors() {}
+
+  static SQLException readOnly() {
+    return new SQLException("the server is read-only", READ_ONLY);
+  }
+
+  /**
+   * Returns whether a transient error says nothing against its session. A read-only server may no
+   * longer be the primary, and a silent one may be gone.
+   */
+  static boolean sparesSession(SQLException e) {
+    return isTransient(e)
+        && !(e instanceof SQLTimeoutException)
+        && !READ_ONLY.equals(e.getSQLState());
+  }
 
   static boolean isTransient(SQLException e) {
     return e instanceof SQLTransientException

@@ -4,6 +4,8 @@ import cutline.runtime.Batch;
 import cutline.runtime.Utf8Keys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The SQL with which one process, known as {@code self}, reads and writes a member's rows. */
 record Statements(String schema, String member, long self) {
@@ -20,7 +22,10 @@ record Statements(String schema, String member, long self) {
 
   static final int PAGE_ROWS = 1_000;
 
-  /** A page ends with the value that reaches this size. */
+  /**
+   * A page, or one statement of a commit, ends with the value that reaches this size. While one is
+   * in transit, the session looks silent.
+   */
   static final int PAGE_BYTES = 1 << 20;
 
   /**
@@ -53,6 +58,18 @@ record Statements(String schema, String member, long self) {
   /** The key of the {@link Place}'s record. No scan reaches it, because UTF-8 has no such byte. */
   private static final String PLACE = "decode('ff', 'hex')";
 
+  /** The session that has the lock with a given name. Only a superuser can end a superuser's. */
+  private static final String HOLDER =
+      """
+      (SELECT pid, concat(pid, ' ', state_change) AS sign,
+          (wait_event IN ('ClientRead', 'ClientWrite')) IS TRUE AS awaits_client,
+          state_change IS NOT NULL AND (NOT rolsuper OR current_setting('is_superuser')::boolean)
+            AND (pg_has_role(usesysid, 'USAGE') OR pg_has_role('pg_signal_backend', 'USAGE')) AS is_watchable
+        FROM pg_locks JOIN pg_stat_activity USING (pid) JOIN pg_roles ON pg_roles.oid = usesysid
+        WHERE locktype = 'advisory' AND granted AND objsubid = 1 AND datname = current_database()
+          AND classid::bigint << 32 | objid::bigint = hashtextextended(?, 0)) AS holder\
+      """;
+
   /** Overrides the role's settings, and marks the session as this process's. */
   static Sql configure(long self) {
     return Sql.of(
@@ -70,7 +87,7 @@ record Statements(String schema, String member, long self) {
           ('tcp_keepalives_idle', '10'), ('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '3'),
           ('tcp_user_timeout', '25000'),
           ('idle_session_timeout', '0'), ('statement_timeout', '0'), ('transaction_timeout', '0'),
-          -- Long enough for the server to notice that a process has just ended. Abandoned connections never queue up.
+          -- A locked table is reported as an outage, and abandoned connections never queue up.
           ('lock_timeout', '3s'),
           -- A plan that is made while the table is small must still use the index later.
           ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('jit', 'off'),
@@ -116,23 +133,42 @@ record Statements(String schema, String member, long self) {
         .then(put(List.of(), List.of()));
   }
 
-  Sql lock() {
-    return lock("pg_advisory_lock");
+  /** Waits for the lock, at most for a time such as "3s". */
+  Sql lock(String timeout) {
+    return Sql.of("SELECT set_config('lock_timeout', ?, true)", timeout)
+        .then(lock("pg_advisory_lock", ""));
   }
 
   /**
-   * Returns whether it got the lock. A statement that waited for days would keep the server from
-   * removing old rows.
+   * Returns whether it got the lock, or no row if the server is read-only. A statement that waited
+   * for days would keep the server from removing old rows.
    */
   Sql tryLock() {
-    return lock("pg_try_advisory_lock");
+    return lock(
+        "pg_try_advisory_lock", "HAVING NOT current_setting('transaction_read_only')::boolean");
   }
 
-  private Sql lock(String function) {
+  private Sql lock(String function, String condition) {
     return Sql.of(
-        "SELECT %s(hashtextextended(?, 0) / count(*)) WHERE %s".formatted(function, IS_OWN_SESSION),
-        "cutline " + schema + " " + member,
+        "SELECT %s(hashtextextended(?, 0) / count(*)) WHERE %s %s"
+            .formatted(function, IS_OWN_SESSION, condition),
+        lockName(),
         self);
+  }
+
+  private String lockName() {
+    return "cutline " + schema + " " + member;
+  }
+
+  /** Describes the session that has the lock, if any; see {@link MemberLock}. */
+  Sql readHolder() {
+    return Sql.of("SELECT sign, awaits_client, is_watchable FROM " + HOLDER, lockName());
+  }
+
+  /** Ends the session that has the lock, and returns a row, unless its sign has changed. */
+  Sql endHolder(String sign) {
+    return Sql.of(
+        "SELECT pg_terminate_backend(pid) FROM " + HOLDER + " WHERE sign = ?", lockName(), sign);
   }
 
   /** Returns the head. A new member gets one, with no owner and no commit. */
@@ -216,20 +252,28 @@ record Statements(String schema, String member, long self) {
     List<byte[]> deleted = new ArrayList<>();
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
-    batch
-        .changes()
-        .forEach((key, value) -> {
-          if (value == null) {
-            deleted.add(Utf8Keys.bytes(key));
-          } else {
-            keys.add(Utf8Keys.bytes(key));
-            values.add(value);
-          }
-        });
-    if (!deleted.isEmpty()) {
-      sql = sql.then(delete(deleted));
+    long bytes = 0;
+    for (Map.Entry<String, byte @Nullable []> change : batch.changes().entrySet()) {
+      if (bytes >= PAGE_BYTES) {
+        sql = sql.then(change(deleted, keys, values));
+        List.of(deleted, keys, values).forEach(List::clear);
+        bytes = 0;
+      }
+      byte[] key = Utf8Keys.bytes(change.getKey());
+      byte[] value = change.getValue();
+      if (value == null) {
+        deleted.add(key);
+      } else {
+        keys.add(key);
+        values.add(value);
+      }
+      bytes += key.length + (value == null ? 0 : value.length);
     }
-    return sql.then(put(keys, values));
+    return sql.then(change(deleted, keys, values));
+  }
+
+  private Sql change(List<byte[]> deleted, List<byte[]> keys, List<byte[]> values) {
+    return deleted.isEmpty() ? put(keys, values) : delete(deleted).then(put(keys, values));
   }
 
   /** With {@code key = ANY (?)}, a plan for a small table would read all of the member's keys. */

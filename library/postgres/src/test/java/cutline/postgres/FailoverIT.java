@@ -71,12 +71,14 @@ class FailoverIT {
     makeSynchronous();
     standby.kill();
     Future<String> commit = commitInBackground(store, "during");
+    String waitingCommit = WAITING.replace("pid", "pid || ' ' || query_start");
     String first =
-        await().atMost(TIMEOUT).until(() -> sql(primary, WAITING), pid -> !pid.isEmpty());
-    sql(primary, "SELECT %s(%s)".formatted(interruption, first));
+        await().atMost(TIMEOUT).until(() -> sql(primary, waitingCommit), found -> !found.isEmpty());
+    sql(primary, "SELECT %s(%s)".formatted(interruption, first.split(" ", 2)[0]));
     await()
         .atMost(TIMEOUT)
-        .until(() -> sql(primary, WAITING), pid -> !pid.isEmpty() && !pid.equals(first));
+        .until(
+            () -> sql(primary, waitingCommit), found -> !found.isEmpty() && !found.equals(first));
     assertThat(commit).isNotDone();
 
     standby.start();
@@ -96,13 +98,13 @@ class FailoverIT {
     FutureTask<Store> start =
         new FutureTask<>(() -> PostgresStore.open(source, OF_SESSION, "A", _ -> {}));
     Thread.ofPlatform().daemon().start(start);
-    Set<String> waiting = new HashSet<>(Set.of(""));
+    String waitsForLock = "SELECT query_start FROM pg_stat_activity WHERE wait_event = 'advisory'";
+    Set<String> attempts = new HashSet<>(Set.of(""));
     await()
         .atMost(TIMEOUT)
         .until(() -> {
-          waiting.add(
-              sql(primary, "SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND NOT granted"));
-          return waiting.size() > 2;
+          attempts.add(sql(primary, waitsForLock));
+          return attempts.size() > 2;
         });
     standby.start();
     store = start.get();

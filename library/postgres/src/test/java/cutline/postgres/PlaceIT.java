@@ -67,7 +67,7 @@ class PlaceIT {
   }
 
   private Store openWithoutClaim() throws Exception {
-    return new PostgresStore(source, LIVE, "A", false, reports::add, () -> {});
+    return new PostgresStore(source, LIVE, "A", null, reports::add, () -> {});
   }
 
   private boolean isInPlace() throws Exception {

@@ -208,8 +208,13 @@ class PostgresStoreIT extends StoreContract {
         .matches("A is waiting for its database: .*\nA has its database again, and continues");
   }
 
+  private void standsBy() {
+    reports.add("stands by");
+  }
+
   private PostgresStore lock(boolean standsBy) throws StoreException {
-    return new PostgresStore(source, OF_SESSION, "A", standsBy, reports::add, () -> {});
+    return new PostgresStore(
+        source, OF_SESSION, "A", standsBy ? this::standsBy : null, reports::add, () -> {});
   }
 
   @Test
@@ -240,7 +245,7 @@ class PostgresStoreIT extends StoreContract {
 
   @Test
   void aStandbyThatFindsNoOwnerDoesNotReportThatItStandsBy() throws Exception {
-    new PostgresStore(source, OF_SESSION, "B", true, reports::add, () -> {}).close();
+    new PostgresStore(source, OF_SESSION, "B", this::standsBy, reports::add, () -> {}).close();
     assertThat(reports).isEmpty();
   }
 
@@ -270,8 +275,8 @@ class PostgresStoreIT extends StoreContract {
               return source.getConnection();
             });
     FutureTask<Store> standby =
-        new FutureTask<>(
-            () -> new PostgresStore(timed, OF_SESSION, "A", true, reports::add, () -> {}));
+        new FutureTask<>(() ->
+            new PostgresStore(timed, OF_SESSION, "A", this::standsBy, reports::add, () -> {}));
     Thread.ofPlatform().start(standby);
     awaitStandby();
     server.kill();

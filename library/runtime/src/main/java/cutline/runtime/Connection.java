@@ -35,6 +35,11 @@ public interface Connection {
   /** Sends all queued frames, then ends the connection. No more frames are received. */
   void close();
 
+  /** Returns a number that grows whenever bytes arrive. Only a connection with pulses needs it. */
+  default long reads() {
+    return 0;
+  }
+
   /** Returns the other end's address or name, for log messages. */
   String remote();
 

@@ -23,6 +23,11 @@ public interface NodeListener<S, M> {
     return actual;
   }
 
+  /** Returns the object in which the engine shows what its thread is doing. Called once. */
+  default Progress progress() {
+    return new Progress();
+  }
+
   /** Called when a snapshot that this process initiated has ended, whether it succeeded or not. */
   default void decided(String request, DecidedSnapshot<S, M> decided) {}
 
@@ -83,6 +88,11 @@ public interface NodeListener<S, M> {
   default void failed(String sentence, Exception failure) {
     System.getLogger("cutline.runtime").log(System.Logger.Level.ERROR, sentence, failure);
   }
+
+  /**
+   * Called when an error has ended a step. The store is still open, and {@link #halted} follows.
+   */
+  default void crashed(Throwable error) {}
 
   /** Called when the engine has stopped for good. {@code reason} is a sentence. */
   default void halted(HaltCause cause, String reason) {}

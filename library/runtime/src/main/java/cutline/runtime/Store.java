@@ -69,6 +69,12 @@ public interface Store extends AutoCloseable {
     return null;
   }
 
+  /**
+   * Shows the processes that are waiting for this store that its holder is alive. Any thread may
+   * call this. It neither waits nor fails.
+   */
+  default void pulse() {}
+
   /** From now on, makes calls fail instead of waiting. Any thread may call this. */
   default void stopWaiting() {}
 

@@ -34,6 +34,8 @@ public enum StoreKey {
   OLD_VALUES("old ", OnRestore.KEEP),
   /** While a restore changes the keyed state: its snapshot; empty if that had no keyed entries. */
   ROLLBACK("rollback", OnRestore.REWRITE),
+  /** The timers that have stopped or hung a process, by time and key. */
+  TIMER_NOTE("timer note ", OnRestore.KEEP),
 
   /** What each peer has sent and received. A restore keeps only its incarnation and objection. */
   PEER("peer ", OnRestore.DELETE),
@@ -44,6 +46,8 @@ public enum StoreKey {
    * number. A restore then adds those that were in flight.
    */
   REPLAY("replay", OnRestore.DELETE),
+  /** The messages that have stopped or hung a process, by number and sender. */
+  MESSAGE_NOTE("message note ", OnRestore.DELETE),
 
   /** The algorithm's state for each undecided snapshot. */
   RECORDING("recording ", OnRestore.DELETE),

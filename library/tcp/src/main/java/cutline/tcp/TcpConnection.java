@@ -30,6 +30,7 @@ final class TcpConnection extends NettyConnection {
   private final Channel channel;
   private final Queue<ByteBuf> queue = new ConcurrentLinkedQueue<>();
   private final AtomicLong unread = new AtomicLong();
+  private final AtomicLong reads = new AtomicLong();
   private final AtomicBoolean drainDue = new AtomicBoolean();
 
   TcpConnection(
@@ -111,6 +112,12 @@ final class TcpConnection extends NettyConnection {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
+    reads.incrementAndGet();
     batchEnd();
+  }
+
+  @Override
+  public long reads() {
+    return reads.get();
   }
 }

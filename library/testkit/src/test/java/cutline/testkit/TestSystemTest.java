@@ -179,6 +179,17 @@ class TestSystemTest {
   }
 
   @Test
+  void anErrorInAHandlerFailsTheTestWithItsStory() {
+    reaction =
+        (_, _) -> {
+          throw new StackOverflowError("planned");
+        };
+    send("x");
+    assertThat(Stories.of(() -> system.advance(SECOND)))
+        .contains("B stops because of java.lang.StackOverflowError", "The steps:", "x");
+  }
+
+  @Test
   void anExceptionInACallIsTheCallersAndUndoesTheCall() {
     RuntimeException planned = new IllegalStateException("planned");
     assertThatThrownBy(() ->

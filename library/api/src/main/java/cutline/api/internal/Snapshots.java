@@ -35,8 +35,8 @@ public final class Snapshots<S, M> {
     /** Runs an action on the node's thread. If it throws an exception, {@code result} fails. */
     void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action);
 
-    /** Fails an overdue request, because the node can't while it waits for its store. */
-    default void failIfStoreWaits(CompletableFuture<?> result, Duration timeout) {}
+    /** Fails an overdue request, because the node can't while it hangs or waits for its store. */
+    default void failIfStuck(CompletableFuture<?> result, Duration timeout) {}
   }
 
   private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(30);
@@ -83,7 +83,7 @@ public final class Snapshots<S, M> {
             throw new RefusedException(Reason.BUSY, busy.reason());
           }
         });
-    actions.failIfStoreWaits(taken, timeout);
+    actions.failIfStuck(taken, timeout);
     return taken.whenComplete((result, failure) -> snapshots.remove(request));
   }
 
@@ -93,7 +93,7 @@ public final class Snapshots<S, M> {
     SnapshotId id = Objects.requireNonNull(result.id());
     CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
     actions.start(fetched, access -> access.fetchKeyedState(id, timeout, fetched));
-    actions.failIfStoreWaits(fetched, timeout);
+    actions.failIfStuck(fetched, timeout);
     return fetched.thenApply(keyed ->
         new SnapshotContent<>(
             new TaggedId(decided.tag(), id), codec, result.states(), result.channels(), keyed));
@@ -122,6 +122,11 @@ public final class Snapshots<S, M> {
           access.restore(request, wanted.id(), OptionalInt.of(wanted.tag()), RESTORE_TIMEOUT);
         });
     return restored.whenComplete((result, failure) -> restores.remove(request));
+  }
+
+  /** Returns whether a {@link #restore} that was requested here hasn't ended yet. */
+  public boolean isRestoring() {
+    return !restores.isEmpty();
   }
 
   /** Must be told of each {@link NodeListener#decided}. */

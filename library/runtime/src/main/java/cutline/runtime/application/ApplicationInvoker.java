@@ -13,6 +13,7 @@ import cutline.runtime.ProcessEvent;
 import cutline.runtime.Sender;
 import cutline.runtime.Store;
 import cutline.runtime.StoreKey;
+import cutline.runtime.Trigger;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
@@ -108,33 +109,44 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   public @Nullable Exception deliver(ArrivedMessage<M> arrival) {
     deliveringFrom = arrival.from();
     try {
-      return attempt(() -> {
-        String from = arrival.from();
-        M message = arrival.message();
-        if (message == null) {
-          // Throws the exception that says why the message can't be decoded.
-          message = context.codec().decodeMessage(arrival.bytes().toByteArray());
-        }
-        Optional<String> rejectionReason = application.rejectionReason(from, message);
-        if (rejectionReason.isPresent()) {
-          throw new MalformedException(rejectionReason.get());
-        }
-        application.deliver(from, message, context.sender());
-      });
+      return attempt(
+          arrival,
+          () -> {
+            String from = arrival.from();
+            M message = arrival.message();
+            if (message == null) {
+              // Throws the exception that says why the message can't be decoded.
+              message = context.codec().decodeMessage(arrival.bytes().toByteArray());
+            }
+            Optional<String> rejectionReason = application.rejectionReason(from, message);
+            if (rejectionReason.isPresent()) {
+              throw new MalformedException(rejectionReason.get());
+            }
+            application.deliver(from, message, context.sender());
+          });
     } finally {
       deliveringFrom = null;
     }
   }
 
-  public @Nullable Exception call(Runnable action) {
-    return attempt(action::run);
+  /** Like {@link #deliver}, for a timer's handler or, without a trigger, any other action. */
+  public @Nullable Exception call(@Nullable Trigger trigger, Runnable action) {
+    return attempt(trigger, action::run);
   }
 
   private interface Action {
     void run() throws Exception;
   }
 
-  private @Nullable Exception attempt(Action action) {
+  /** After an {@link Error}, the call stays the current activity, so that it can be blamed. */
+  private @Nullable Exception attempt(@Nullable Trigger trigger, Action action) {
+    context.progress().begin(trigger);
+    Exception failure = transact(action);
+    context.progress().begin(null);
+    return failure;
+  }
+
+  private @Nullable Exception transact(Action action) {
     mark();
     Thread outer = guard.admit(Thread.currentThread());
     try {

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * the message blocks its channel: later messages wait here until it is retried or dropped. Right
  * after a restore, the messages that were in flight are undelivered, too. Every snapshot records
  * undelivered messages as in flight, so none is lost.
+ *
+ * <p>Each start tries a blocked message again, unless an earlier process has left a {@linkplain
+ * Notes note} about it.
  */
 public final class UndeliveredMessages<M> {
 
@@ -60,6 +63,8 @@ public final class UndeliveredMessages<M> {
   /** For each blocked channel, why the first message in its queue is blocked. */
   private final Map<String, String> blocked = new TreeMap<>();
 
+  private final Notes notes;
+
   private long lastPlace;
 
   public UndeliveredMessages(
@@ -70,12 +75,13 @@ public final class UndeliveredMessages<M> {
     this.events = events;
     this.context = context;
     this.store = context.store();
+    this.notes = new Notes(store, StoreKey.MESSAGE_NOTE);
   }
 
   /** Delivers a message, unless it must wait for earlier ones. Returns whether it was delivered. */
   public boolean offer(ArrivedMessage<M> arrival) {
     String from = arrival.from();
-    if (!queues.containsKey(from)) {
+    if (!queues.containsKey(from) && !blockIfNoted(arrival)) {
       Exception failure = invoker.deliver(arrival);
       if (failure == null) {
         return true;
@@ -87,6 +93,19 @@ public final class UndeliveredMessages<M> {
       context.warn(new Warning(Warning.Kind.BLOCKED, stopReason(from)));
     }
     return false;
+  }
+
+  private boolean blockIfNoted(ArrivedMessage<M> arrival) {
+    String reason = notes.reason(arrival);
+    if (reason != null) {
+      blocked.put(arrival.from(), reason);
+      context.warn(
+          new Warning(
+              Warning.Kind.BLOCKED,
+              "%s blocks %s until you retry or drop it, because %s"
+                  .formatted(context.name(), arrival.description(), reason)));
+    }
+    return reason != null;
   }
 
   /** After a {@link MalformedException}, the sender is at fault; otherwise, the application is. */
@@ -115,7 +134,7 @@ public final class UndeliveredMessages<M> {
     String from =
         queues.keySet().stream().filter(each -> !isBlocked(each)).findFirst().orElseThrow();
     queues.putLast(from, queue(from)); // Channels take turns.
-    Exception failure = deliverFirst(from);
+    Exception failure = blockIfNoted(queue(from).element().arrival()) ? null : deliverFirst(from);
     if (failure != null) {
       block(from, failure);
     }
@@ -167,13 +186,14 @@ public final class UndeliveredMessages<M> {
         SavedMessage.newBuilder()
             .setFrom(arrival.from())
             .setMessage(arrival.bytes())
-            .setEntry(arrival.entry())
+            .setEntry(Math.max(0, arrival.entry()))
             .addAllInFlight(arrival.inFlight().stream().map(WireMessages::id).toList())
             .build();
     store.put(key(place), SavedInFlight.newBuilder().addMessages(saved).build());
   }
 
   public void load() throws Store.StoreException {
+    notes.load();
     store.scan(
         StoreKey.REPLAY.key(),
         SavedInFlight.parser(),
@@ -193,6 +213,22 @@ public final class UndeliveredMessages<M> {
                     inFlight));
           }
         });
+    numberRestored();
+  }
+
+  /** Gives the messages from an earlier epoch their numbers; see {@link ArrivedMessage#entry}. */
+  private void numberRestored() {
+    Map<String, Long> numbers = new TreeMap<>();
+    for (int i = loaded.size() - 1; i >= 0; i--) {
+      ArrivedMessage<M> each = loaded.get(i);
+      if (each.entry() == 0) {
+        long number = numbers.merge(each.from(), -1L, Long::sum);
+        loaded.set(
+            i,
+            new ArrivedMessage<>(
+                each.from(), number, List.of(), each.bytes(), null, each.inFlight()));
+      }
+    }
   }
 
   /**
@@ -239,7 +275,9 @@ public final class UndeliveredMessages<M> {
   }
 
   private void removeFirst(String from) {
-    store.delete(key(queue(from).remove().place()));
+    Held<M> first = queue(from).remove();
+    store.delete(key(first.place()));
+    notes.remove(first.arrival());
     blocked.remove(from);
     if (queue(from).isEmpty()) {
       queues.remove(from);

@@ -7,9 +7,14 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import cutline.runtime.Batch;
 import cutline.runtime.MalformedException;
+import cutline.runtime.Progress;
 import cutline.runtime.Store;
 import cutline.runtime.StoreKey;
+import cutline.runtime.Trigger;
 import cutline.runtime.Untrusted;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Collects the changes that a process makes during a step, and commits them to the {@link Store} as
@@ -20,13 +25,33 @@ public final class BufferedStore {
   private static final int CHANGE_OVERHEAD = 100;
 
   private final Store store;
+  private final Progress progress;
   private Batch batch = new Batch();
 
   /** Roughly how much memory the batch takes. */
   private long bytes;
 
+  /** The notes that this process has written since its last commit. Also serves as their lock. */
+  private final List<String> notes = new ArrayList<>();
+
   public BufferedStore(Store store) {
+    this(store, new Progress());
+  }
+
+  /** {@code progress} is paused while the store works, because a slow store is no hang. */
+  public BufferedStore(Store store, Progress progress) {
     this.store = store;
+    this.progress = progress;
+  }
+
+  private interface Operation {
+    void run() throws Store.StoreException;
+  }
+
+  private void await(Operation operation) throws Store.StoreException {
+    Progress.Activity paused = progress.pause();
+    operation.run();
+    progress.resume(paused);
   }
 
   public interface Reader<T> {
@@ -61,7 +86,7 @@ public final class BufferedStore {
   }
 
   public void checkOwner() throws Store.StoreException {
-    store.checkOwner();
+    await(store::checkOwner);
   }
 
   boolean isInPlace() {
@@ -69,7 +94,7 @@ public final class BufferedStore {
   }
 
   void recordPlace() throws Store.StoreException {
-    store.recordPlace();
+    await(store::recordPlace);
   }
 
   String howToTrust() {
@@ -96,7 +121,29 @@ public final class BufferedStore {
     Batch all = batch;
     batch = new Batch();
     bytes = 0;
-    store.commit(all);
+    await(() -> {
+      synchronized (notes) {
+        notes.forEach(all::delete);
+        notes.clear();
+      }
+      store.commit(all);
+    });
+  }
+
+  /**
+   * Commits a note about an activity's trigger, without any of the step's changes. Any thread may
+   * call this. If the activity ends after all, the next commit deletes the note.
+   */
+  public void commitNote(Progress.Activity activity, String reason) throws Store.StoreException {
+    Trigger trigger = activity.trigger();
+    synchronized (notes) {
+      if (trigger != null && progress.current() == activity) {
+        Batch note = new Batch();
+        note.put(trigger.noteKey(), reason.getBytes(StandardCharsets.UTF_8));
+        store.commit(note);
+        notes.add(trigger.noteKey());
+      }
+    }
   }
 
   /** Keeps the batch small during work that needn't be atomic. */
@@ -108,15 +155,18 @@ public final class BufferedStore {
 
   public void scan(String prefix, Reader<byte[]> reader) throws Store.StoreException {
     try {
-      store.scan(
-          prefix,
-          (key, value) -> {
-            try {
-              reader.read(key, value);
-            } catch (MalformedException | IllegalArgumentException | IndexOutOfBoundsException e) {
-              throw new Unreadable(key, e);
-            }
-          });
+      await(() ->
+          store.scan(
+              prefix,
+              (key, value) -> {
+                try {
+                  reader.read(key, value);
+                } catch (MalformedException
+                    | IllegalArgumentException
+                    | IndexOutOfBoundsException e) {
+                  throw new Unreadable(key, e);
+                }
+              }));
     } catch (Unreadable e) {
       throw new Store.StoreException(e.what, e);
     }

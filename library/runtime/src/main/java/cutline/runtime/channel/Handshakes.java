@@ -170,7 +170,7 @@ public final class Handshakes implements Opening {
     if (peer == null) {
       return;
     }
-    if (peer.isOtherThan(hello) && peer.link().isOccupied(now)) {
+    if (peer.isOtherThan(hello) && peer.link().isOccupied(hello, now)) {
       // No warning, because the peer may just have restarted. A second copy warns by itself.
       hellos.refuse(
           session,

@@ -63,6 +63,7 @@ public final class Hellos {
             .setEpoch(local.epoch())
             .setEpochAttempt(local.epochAttempt())
             .setOutdated(peers.outdatedReason() != null)
+            .setClaimed(context.store().isRemote() && context.store().isInPlace())
             .addAllComplete(restores.completeSnapshots());
     Peer peer = peerNamed(name);
     if (peer == null) {

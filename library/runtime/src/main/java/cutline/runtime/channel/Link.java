@@ -29,7 +29,7 @@ public final class Link {
 
   /**
    * After a connection ends, other copies of the peer are refused for this long, so that the peer
-   * itself can reconnect.
+   * itself can reconnect. A successor that has claimed the peer's database needn't wait for that.
    */
   private static final long RESERVATION_TIME = 2 * MAX_REDIAL_DELAY;
 
@@ -191,8 +191,8 @@ public final class Link {
     return session != null;
   }
 
-  boolean isOccupied(long now) {
-    return session != null || now - RESERVATION_TIME < sessionEnded;
+  boolean isOccupied(Hello newcomer, long now) {
+    return session != null || (!newcomer.getClaimed() && now - RESERVATION_TIME < sessionEnded);
   }
 
   void establish(Offer agreed) {

@@ -18,12 +18,18 @@ public final class Mailbox {
   public static final int BATCH = 2_048;
 
   private final Queue<Mail> mail = new LinkedBlockingQueue<>();
+  private final Pulses pulses = new Pulses();
   private volatile Runnable onPost = () -> {};
   private volatile boolean closed;
 
   /** Sets an action to run after each {@link #post}, on the thread that called {@code post}. */
   public void onPost(Runnable action) {
     onPost = action;
+  }
+
+  /** Returns the pulses of the connections that post here. They bypass the process's thread. */
+  public Pulses pulses() {
+    return pulses;
   }
 
   public void post(Mail item) {
@@ -59,7 +65,10 @@ public final class Mailbox {
    */
   public void drain(IntPredicate mustYield, Consumer<Mail> handler) {
     for (int left = mail.size(), tasks = 0; left > 0 && !closed; left--) {
-      Mail item = mail.remove();
+      Mail item = mail.poll();
+      if (item == null) {
+        return; // Another thread has just closed the mailbox.
+      }
       handler.accept(item);
       if (item instanceof Mail.Task && (++tasks == BATCH || mustYield.test(tasks))) {
         return;

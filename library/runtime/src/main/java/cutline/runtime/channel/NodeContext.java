@@ -6,6 +6,7 @@ import cutline.runtime.MessageCodec;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
 import cutline.runtime.ProcessObserver;
+import cutline.runtime.Progress;
 import cutline.runtime.Sender;
 import cutline.runtime.Warning;
 import java.time.Duration;
@@ -26,6 +27,7 @@ public record NodeContext<S, M>(
     Sender<M> sender,
     NodeListener<S, M> listener,
     @Nullable ProcessObserver<S, M> observer,
+    Progress progress,
     BufferedStore store,
     List<Runnable> afterCommit) {
 

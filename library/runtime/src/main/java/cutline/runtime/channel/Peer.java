@@ -109,6 +109,9 @@ public final class Peer {
 
   private int owedMarkers;
 
+  /** Whether the last acknowledgement has said that this process accepts no more messages. */
+  private boolean hasReportedStop;
+
   private final List<byte[]> signals = new ArrayList<>();
 
   Peer(Topology topology, int self, int index, ChannelLimits limits) {
@@ -212,7 +215,12 @@ public final class Peer {
 
   /** Returns why the peer accepts no more messages; empty if it does. */
   public String stopReason() {
-    return pressure.stopReason();
+    return isConnected() ? pressure.stopReason() : "";
+  }
+
+  /** Returns whether a marker or a decision waits among messages that the peer doesn't accept. */
+  public boolean isMarkerStalled() {
+    return outbox.count(Outbox.Kind.CONTROL) > 0 && backlog() > 0 && !stopReason().isEmpty();
   }
 
   /** Removes the entries that the peer has acknowledged from the log. */
@@ -383,6 +391,9 @@ public final class Peer {
    */
   public void transmit(long now, String ownStopReason) {
     Session session = link.session();
+    if (hasReportedStop == ownStopReason.isEmpty()) {
+      acknowledgeBy(now); // The peer's snapshots depend on it.
+    }
     if (session == null || nextTransmission() > now) {
       return;
     }
@@ -393,6 +404,7 @@ public final class Peer {
       frames.add(Session.acknowledgement(received, ownStopReason, distance));
       acknowledgeBy = distance > 0 ? now + BackPressure.REPEAT_INTERVAL : Long.MAX_VALUE;
       owedMarkers = 0;
+      hasReportedStop = !ownStopReason.isEmpty();
     }
     frames.addAll(signals);
     signals.clear();
@@ -441,6 +453,7 @@ public final class Peer {
     changed |= !current.equals(incarnation);
     incarnation = current;
     signals.clear();
+    hasReportedStop = false;
     pressure.reported(Acknowledgement.getDefaultInstance(), 0);
     outbox.resume(heard);
   }

@@ -64,7 +64,7 @@ public final class Questions implements Opening {
     for (Witness witness : trust.witnesses()) {
       witness.link().requireGreeting(now);
       if (askAt(witness) <= now) {
-        witness.dialling(transport.addresses(witness.name()));
+        witness.dialling(() -> transport.addresses(witness.name()));
         transport.dial(witness.name(), Session.dialer(mailbox, witness.name(), true));
       }
     }

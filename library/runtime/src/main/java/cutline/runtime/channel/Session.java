@@ -26,10 +26,14 @@ public final class Session implements Transport.Receiver {
   /** Lets the process start on the first entries while more are being decoded. */
   private static final int MAX_ENTRIES_PER_MAIL = 256;
 
+  private static final List<byte[]> PULSE =
+      List.of(Frame.newBuilder().setPulse(true).build().toByteArray());
+
   private final Connection connection;
   private final Mailbox mailbox;
   private final ReadThrottle unhandled;
   private boolean greeted;
+  private volatile boolean hasSaidHello;
   private boolean refused;
   private List<Mail.Numbered> entries = new ArrayList<>();
   private SequenceSet acknowledged = new SequenceSet(0);
@@ -82,7 +86,9 @@ public final class Session implements Transport.Receiver {
   @Override
   public void received(byte[] frame) throws MalformedException {
     Frame parsed = WireMessages.parse(frame);
-    if (refused) {
+    if (parsed.hasPulse() && mailbox.pulses().isOn()) {
+      return; // Another thread sends these, so they can come at any time.
+    } else if (refused) {
       throw new MalformedException("a frame after a refusal");
     }
     switch (parsed.getKindCase()) {
@@ -91,6 +97,9 @@ public final class Session implements Transport.Receiver {
           throw new MalformedException("a second hello");
         }
         greeted = true;
+        if (parsed.getHello().getPulse() && mailbox.pulses().isOn()) {
+          mailbox.pulses().add(this);
+        }
         mailbox.post(new Mail.Greeted(this, parsed.getHello()));
       }
       case REFUSAL -> {
@@ -113,7 +122,7 @@ public final class Session implements Transport.Receiver {
       case CONTROL ->
           throw new MalformedException(
               "a process sent a frame that only control connections may carry");
-      case KIND_NOT_SET -> throw new MalformedException("a frame of an unknown kind");
+      case PULSE, KIND_NOT_SET -> throw new MalformedException("a frame of an unknown kind");
     }
   }
 
@@ -138,6 +147,7 @@ public final class Session implements Transport.Receiver {
 
   @Override
   public void closed() {
+    mailbox.pulses().remove(this);
     mailbox.post(new Mail.Closed(this));
   }
 
@@ -154,7 +164,21 @@ public final class Session implements Transport.Receiver {
   }
 
   public void greet(Hello hello) {
-    connection.send(List.of(Frame.newBuilder().setHello(hello).build().toByteArray()));
+    Hello.Builder whole = hello.toBuilder().setPulse(mailbox.pulses().isOn());
+    connection.send(List.of(Frame.newBuilder().setHello(whole).build().toByteArray()));
+    hasSaidHello = true;
+  }
+
+  boolean hasSaidHello() {
+    return hasSaidHello;
+  }
+
+  void pulse() {
+    connection.send(PULSE);
+  }
+
+  long reads() {
+    return connection.reads();
   }
 
   public void refuse(Refusal refusal) {

@@ -3,6 +3,7 @@ package cutline.runtime.channel;
 import cutline.runtime.channel.Standing.Answer;
 import cutline.runtime.channel.Standing.Evidence;
 import java.time.Duration;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,8 @@ final class Witness {
   /** The connection of a question that hasn't been answered yet, if any. */
   private @Nullable Session asked;
 
-  private int addresses = 1;
+  /** A dial may find more addresses, so this is read only afterwards. */
+  private IntSupplier addresses = () -> 1;
 
   /** How many questions in a row have found the peer absent, up to its number of addresses. */
   private int misses;
@@ -81,21 +83,22 @@ final class Witness {
     return wasOpen;
   }
 
-  void dialling(int addresses) {
+  void dialling(IntSupplier addresses) {
     link.dialling();
     this.addresses = addresses;
   }
 
   /** A dial fails only if it has reached none of the peer's addresses. */
   void unreachable(long now) {
-    misses = addresses;
+    misses = addresses.getAsInt();
     heard(Answer.ABSENT, "can't be reached", now);
   }
 
   /** The peer is absent only if it is at every address, because a wrong process may have one. */
   void heard(Answer latest, String details, long now) {
-    misses = latest == Answer.ABSENT ? Math.min(misses + 1, addresses) : 0;
-    if (latest != Answer.ABSENT || misses == addresses) {
+    int all = addresses.getAsInt();
+    misses = latest == Answer.ABSENT ? Math.min(misses + 1, all) : 0;
+    if (latest != Answer.ABSENT || misses == all) {
       answer = latest;
       remark = details;
     }

@@ -142,6 +142,11 @@ public final class KeyedState {
     return value;
   }
 
+  /** Returns whether an entry has changed in this step, so that a crash would undo that. */
+  public boolean isUnsaved(String key) {
+    return changed.contains(key);
+  }
+
   boolean contains(String key) {
     return entries.containsKey(key);
   }

@@ -1,6 +1,9 @@
 package cutline.runtime.keyed;
 
 import cutline.runtime.DueTime;
+import cutline.runtime.StoreKey;
+import cutline.runtime.Trigger;
+import cutline.runtime.Untrusted;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,14 +14,32 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The timers in {@link KeyedState}, sorted by time and then by key. Those that have failed wait
- * apart, so that they can't crowd out the others. All of this is only in memory.
+ * apart, so that they can't crowd out the others, and so do those that are blocked. All of this is
+ * only in memory.
  */
 public final class TimerQueue {
 
   /** {@code entry} is the timer's key in {@link KeyedState}. */
-  public record Timer(long due, String entry) {
+  public record Timer(long due, String entry) implements Trigger {
+
+    /** Reverses {@link #noteKey}. */
+    public static Timer ofNote(String noteKey) {
+      String[] parts = StoreKey.TIMER_NOTE.rest(noteKey).split(" ", 2);
+      return new Timer(Long.parseLong(parts[0]), DueTime.MAP + " " + parts[1]);
+    }
+
     public String key() {
       return entry.substring(DueTime.MAP.length() + 1);
+    }
+
+    @Override
+    public String noteKey() {
+      return StoreKey.TIMER_NOTE.key(due + " " + key());
+    }
+
+    @Override
+    public String description() {
+      return "the timer '" + Untrusted.line(key()) + "'";
     }
   }
 
@@ -26,6 +47,8 @@ public final class TimerQueue {
       Comparator.comparingLong(Timer::due).thenComparing(Timer::entry);
 
   private final NavigableSet<Timer> waiting = new TreeSet<>(ORDER);
+
+  /** The timers that have failed or are blocked. Only the former are in {@link #failures}. */
   private final NavigableSet<Timer> failed = new TreeSet<>(ORDER);
 
   /** When each of the {@link #failed} timers last failed, in the engine's time; earliest first. */
@@ -75,6 +98,23 @@ public final class TimerQueue {
     waiting.remove(timer);
     failed.add(timer);
     failures.putLast(timer, now);
+  }
+
+  /** Sets a timer apart, if it exists, until it changes, is unblocked or is restored. */
+  public void block(Timer timer) {
+    if (waiting.remove(timer)) {
+      failed.add(timer);
+    }
+  }
+
+  public boolean isBlocked(Timer timer) {
+    return failed.contains(timer) && !failures.containsKey(timer);
+  }
+
+  public void unblock(Timer timer) {
+    if (failed.remove(timer)) {
+      waiting.add(timer);
+    }
   }
 
   void forgetFailures() {

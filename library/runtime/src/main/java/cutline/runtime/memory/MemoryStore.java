@@ -15,7 +15,7 @@ public final class MemoryStore implements Store {
   public MemoryStore() {}
 
   @Override
-  public void commit(Batch batch) {
+  public synchronized void commit(Batch batch) {
     for (String prefix : batch.deletedPrefixes()) {
       values.subMap(prefix, prefix + Character.MAX_VALUE).clear();
     }
@@ -30,7 +30,7 @@ public final class MemoryStore implements Store {
   }
 
   @Override
-  public void scan(String prefix, BiConsumer<String, byte[]> visitor) {
+  public synchronized void scan(String prefix, BiConsumer<String, byte[]> visitor) {
     for (Map.Entry<String, byte[]> entry : values.tailMap(prefix, true).entrySet()) {
       if (!entry.getKey().startsWith(prefix)) {
         return;

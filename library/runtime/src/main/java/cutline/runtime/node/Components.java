@@ -79,7 +79,7 @@ record Components<S, M>(
     AtomicReference<SnapshotMachine<?>> machine = new AtomicReference<>();
     ApplicationInvoker<S, M> invoker =
         new ApplicationInvoker<>(context, peers, machine::get, events, keyed);
-    TimerRunner<M> timers = new TimerRunner<>(context, invoker, keyed.timers());
+    TimerRunner<M> timers = new TimerRunner<>(context, invoker, keyed);
     UndeliveredMessages<M> undelivered = new UndeliveredMessages<>(context, invoker, events);
     SnapshotParticipant<S, M> snapshots =
         new SnapshotParticipant<>(context, local, peers, events, keyed, invoker, undelivered);
@@ -96,6 +96,7 @@ record Components<S, M>(
     restores.load();
     snapshots.load();
     undelivered.load();
+    timers.load();
     invoker.load();
     initiator.load(now);
     local.save(local.lastSnapshot());
@@ -161,6 +162,7 @@ record Components<S, M>(
   }
 
   void endStep(long now) {
+    timers.deleteOldNotes();
     initiator.expire(now);
     snapshots.expire(now);
     restores.at(now);

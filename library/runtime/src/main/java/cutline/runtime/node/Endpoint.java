@@ -120,7 +120,7 @@ public final class Endpoint implements Transport.Acceptor {
         }
         yield new Session(connection, attached, null, first.getHello().getQuestion());
       }
-      case REFUSAL, ENTRY, ACKNOWLEDGEMENT, KIND_NOT_SET ->
+      case REFUSAL, ENTRY, ACKNOWLEDGEMENT, PULSE, KIND_NOT_SET ->
           throw new MalformedException("the first frame must be a hello or a request");
     };
   }

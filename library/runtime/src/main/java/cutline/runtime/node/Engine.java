@@ -9,8 +9,10 @@ import cutline.runtime.HaltCause;
 import cutline.runtime.MessageCodec;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeListener;
+import cutline.runtime.Progress;
 import cutline.runtime.Store;
 import cutline.runtime.Transport;
+import cutline.runtime.Untrusted;
 import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.Link;
@@ -63,6 +65,7 @@ public final class Engine<S, M> {
   private final Transport transport;
   private final Mailbox mailbox = new Mailbox();
   private final Gate gate = new Gate();
+  private final Answers answers = new Answers();
   private final long nonce;
   private Components<S, M> components;
   private EntryDispatcher dispatcher;
@@ -93,6 +96,8 @@ public final class Engine<S, M> {
       NodeListener<S, M> listener,
       long time)
       throws Store.StoreException {
+    Progress progress = listener.progress();
+    progress.begin(null);
     this.context =
         new NodeContext<>(
             config,
@@ -102,13 +107,15 @@ public final class Engine<S, M> {
             access,
             listener,
             listener.observer(),
-            new BufferedStore(store),
+            progress,
+            new BufferedStore(store, progress),
             new ArrayList<>());
     this.transport = transport;
     this.now = time;
     this.nonce = config.random().getAsLong();
     this.components = Components.load(context, nonce, null, now);
     this.dispatcher = new EntryDispatcher(components);
+    progress.pause();
   }
 
   /**
@@ -127,7 +134,7 @@ public final class Engine<S, M> {
   /**
    * Like {@link #post}, but returns a result. The future completes once everything that the result
    * depends on is durable. If {@code question} throws an exception, the future fails with the same
-   * exception. If the engine stops first, the future never completes.
+   * exception. If the engine stops first, only {@link #abandon} may complete the future.
    */
   public <T extends @Nullable Object> CompletableFuture<T> call(
       Function<NodeAccess<S, M>, T> question) {
@@ -150,8 +157,12 @@ public final class Engine<S, M> {
     mailbox.post(
         new Mail.Task(
             () -> {
-              T value = question.apply(access);
-              context.afterCommit(() -> answer.complete(value));
+              try {
+                context.afterCommit(new Answers.Answer<>(answer, question.apply(access)));
+              } catch (Error e) {
+                answers.blame(answer);
+                throw e;
+              }
             },
             answer::completeExceptionally,
             isRequest));
@@ -213,6 +224,10 @@ public final class Engine<S, M> {
     return mailbox;
   }
 
+  BufferedStore store() {
+    return context.store();
+  }
+
   /**
    * Handles the events in the mailbox and everything that is due.
    *
@@ -245,6 +260,12 @@ public final class Engine<S, M> {
     if (isHalted()) {
       return;
     }
+    context.progress().begin(null);
+    work(time, applyMail, clock);
+    context.progress().pause();
+  }
+
+  private void work(long time, Runnable applyMail, StepClock clock) {
     now = time;
     thread = Thread.currentThread();
     dispatcher.inboxes().beginStep(now < pausedUntil, context.store().waitsForDisk(), clock);
@@ -252,6 +273,9 @@ public final class Engine<S, M> {
     if (!isResumed) {
       isResumed = true;
       components.resume(now, clock);
+    }
+    if (components.timers().hasWaitedForCommit()) {
+      fireTimers(clock); // First, or the mail could set such a timer again in every step.
     }
 
     applyMail.run();
@@ -263,18 +287,19 @@ public final class Engine<S, M> {
     if (nextTick() <= now) {
       tick();
     }
-    if (earliestTick() <= now) {
-      components.timers().fireDue(now, clock);
-    }
+    fireTimers(clock);
     access.rethrowBrokenInvariant();
     pauseIfTooSlow(clock);
+    dispatcher.failStalledSnapshots(now);
     components.endStep(now);
 
     try {
-      if (!commit()) {
+      if (mayPostponeCommit() || !answers.beginCommit(context.afterCommit())) {
         return;
       }
+      commit();
       components.trust().recordPlace();
+      answers.committed();
     } catch (Store.StoreException e) {
       halt(HaltCause.STORE, "its state could not be made durable: " + e.getMessage());
       return;
@@ -326,7 +351,7 @@ public final class Engine<S, M> {
 
   /** Runs an action as a call to the application, and returns whether it succeeded. */
   private boolean run(Runnable action, Consumer<Exception> failed) {
-    Exception failure = components.invoker().call(action);
+    Exception failure = components.invoker().call(null, action);
     if (failure != null) {
       context.afterCommit(() -> failed.accept(failure));
     }
@@ -359,6 +384,12 @@ public final class Engine<S, M> {
     }
   }
 
+  private void fireTimers(StepClock clock) {
+    if (earliestTick() <= now) {
+      components.timers().fireDue(now, clock);
+    }
+  }
+
   private void pauseIfTooSlow(StepClock clock) {
     if (clock.isVerySlow() && !components.peers().list().stream().allMatch(Peer::isConnected)) {
       pausedUntil = now + clock.elapsed() + PAUSE_TIME;
@@ -366,23 +397,25 @@ public final class Engine<S, M> {
   }
 
   /**
-   * Commits all changes as one batch. If nothing depends on the commit yet, postpones it and
-   * returns {@code false}, so that the markers of a snapshot don't each cause a separate commit.
-   *
-   * <p>A commit also proves that this process still owns its store. If that proof is due but
-   * nothing has changed, this method asks the store.
+   * Saves the application's changes, and returns whether nothing depends on a commit yet. That way,
+   * the markers of a snapshot don't each cause a separate commit.
    */
-  private boolean commit() throws Store.StoreException {
-    PeerSet peers = components.peers();
+  private boolean mayPostponeCommit() {
     boolean hasApplicationChanged = components.invoker().save();
     boolean isUrgent =
         hasApplicationChanged || components.restores().isDecided() || ownerCheckAt <= now;
-    if (!isUrgent
-        && peers.mayWait(now)
+    return !isUrgent
+        && components.peers().mayWait(now)
         && components.events().mayWait(now)
-        && components.nextDial() > now) {
-      return false;
-    }
+        && components.nextDial() > now;
+  }
+
+  /**
+   * Commits all changes as one batch. A commit also proves that this process still owns its store.
+   * If that proof is due but nothing has changed, this method asks the store.
+   */
+  private void commit() throws Store.StoreException {
+    PeerSet peers = components.peers();
     BufferedStore store = context.store();
     components.events().save();
     components.snapshots().save();
@@ -394,10 +427,9 @@ public final class Engine<S, M> {
     } else if (ownerCheckAt <= now) {
       store.checkOwner();
     } else {
-      return true;
+      return;
     }
     checkOwnerAt(now + OWNER_CHECK_INTERVAL);
-    return true;
   }
 
   /**
@@ -427,7 +459,11 @@ public final class Engine<S, M> {
 
     List<Runnable> actions = List.copyOf(context.afterCommit());
     context.afterCommit().clear();
-    actions.forEach(Runnable::run);
+    for (Runnable action : actions) {
+      context.progress().begin(null);
+      action.run();
+    }
+    answers.forget();
   }
 
   private void transmit() {
@@ -485,6 +521,29 @@ public final class Engine<S, M> {
   public void checkInvariants() {
     if (!isHalted()) {
       components.checkInvariants();
+    }
+  }
+
+  /**
+   * Stops this engine from any thread, even if its own is stuck, and ends the calls whose commit
+   * has begun. Any call that is still pending afterwards never takes effect.
+   *
+   * @param unknownOutcome what a call fails with if its commit has begun, but hasn't succeeded
+   */
+  public void abandon(RuntimeException unknownOutcome) {
+    mailbox.close();
+    context.progress().abandon();
+    answers.close(unknownOutcome);
+  }
+
+  /** Stops this engine after an error in a step. */
+  void crash(Throwable error) {
+    try {
+      context.listener().crashed(error);
+    } finally {
+      halt(
+          HaltCause.BUG,
+          "there is a bug in Cutline or in the application: " + Untrusted.line(error.toString()));
     }
   }
 

@@ -57,6 +57,19 @@ final class EntryDispatcher {
     inboxes.work();
   }
 
+  /** Entries stay in order, so a snapshot whose marker or report is stuck could only time out. */
+  void failStalledSnapshots(long now) {
+    for (Peer peer : components.peers()) {
+      boolean isInboxStalled = inboxes.isStalled(peer);
+      if (isInboxStalled) {
+        components.snapshots().abandonBehind(peer);
+      }
+      if (isInboxStalled || peer.isMarkerStalled()) {
+        components.initiator().abortBehind(peer, now);
+      }
+    }
+  }
+
   private void acknowledged(Peer peer, Mail.Arrived arrived, long now) {
     try {
       peer.acknowledged(arrived, now);

@@ -75,6 +75,14 @@ final class Inboxes {
     return hasStoredWork();
   }
 
+  /**
+   * Returns whether a peer's entries wait behind a message that a blocked channel has no room for.
+   */
+  boolean isStalled(Peer peer) {
+    return undelivered.isBlocked(peer.name())
+        && turns.stream().anyMatch(inbox -> inbox.session() == peer.session() && !isReady(inbox));
+  }
+
   /** Delivering a stored message has effects, too, so it waits until the peers have vouched. */
   private boolean hasStoredWork() {
     return undelivered.canDeliver() && trust.standing().mayConnect();

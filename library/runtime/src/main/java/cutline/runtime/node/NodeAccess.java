@@ -183,6 +183,20 @@ public final class NodeAccess<S, M> implements Sender<M> {
     }
   }
 
+  /** Returns the keys of the timers that have stopped or hung a process, each with the reason. */
+  public SortedMap<String, String> blockedTimers() {
+    return components.get().timers().blocked();
+  }
+
+  /**
+   * Lets a blocked timer fire again.
+   *
+   * @throws EngineRefusedException if there is no such timer
+   */
+  public void retryTimer(String key) {
+    components.get().timers().retry(key);
+  }
+
   /** Returns the peers that must vouch for this process's store before it confirms a request. */
   public List<String> awaitedPeers() {
     return components.get().trust().standing().awaited();

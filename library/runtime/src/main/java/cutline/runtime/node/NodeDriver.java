@@ -1,8 +1,6 @@
 package cutline.runtime.node;
 
-import cutline.runtime.HaltCause;
 import cutline.runtime.Ticker;
-import cutline.runtime.Untrusted;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -30,6 +28,7 @@ public final class NodeDriver implements AutoCloseable {
   private final Ticker ticker;
 
   private final AtomicBoolean turnDue = new AtomicBoolean();
+  private final CompletableFuture<@Nullable Void> finished = new CompletableFuture<>();
   private volatile boolean stopped;
   private @Nullable Future<?> timer;
   private long timerAt;
@@ -84,15 +83,11 @@ public final class NodeDriver implements AutoCloseable {
       engine.step(start, new StepClock(() -> ticker.nanos() - start));
       planNextTurn();
     } catch (Throwable e) {
-      halt(e);
+      if (!engine.isHalted()) {
+        LOG.log(System.Logger.Level.ERROR, "a bug in Cutline or in the application", e);
+        engine.crash(e);
+      }
     }
-  }
-
-  private void halt(Throwable bug) {
-    LOG.log(System.Logger.Level.ERROR, "a bug in Cutline or in the application", bug);
-    engine.halt(
-        HaltCause.BUG,
-        "there is a bug in Cutline or in the application: " + Untrusted.line(bug.toString()));
   }
 
   /** Uses a timer even if a step is due now, so that other tasks on this thread get their turn. */
@@ -115,24 +110,36 @@ public final class NodeDriver implements AutoCloseable {
     turn();
   }
 
+  /** Stops running the engine. Returns a future that completes once the current step has ended. */
+  public synchronized CompletableFuture<@Nullable Void> stop() {
+    if (!stopped) {
+      stopped = true;
+      try {
+        executor.execute(this::finish);
+      } catch (RejectedExecutionException e) {
+        finish(); // The executor has been shut down, so no step can be running.
+      }
+    }
+    return finished;
+  }
+
+  private void finish() {
+    if (ownsExecutor) {
+      executor.shutdown();
+    }
+    finished.complete(null);
+  }
+
   /**
    * Stops running the engine. Waits for the current step to end, unless this method is called from
    * within the step.
    */
   @Override
   public void close() {
-    stopped = true;
-    try {
-      if (!engine.isEngineThread()) {
-        // Waits even if this thread is interrupted, because the caller is about to close the store.
-        CompletableFuture.runAsync(() -> {}, executor).join();
-      }
-    } catch (RejectedExecutionException e) {
-      // The executor has been shut down, so no step can be running.
-    }
-    if (ownsExecutor) {
-      executor
-          .shutdown(); // Not shutdownNow(), because another thread may wait for its own task here.
+    CompletableFuture<@Nullable Void> stepEnded = stop();
+    if (!engine.isEngineThread()) {
+      // Waits even if this thread is interrupted, because the caller is about to close the store.
+      stepEnded.join();
     }
   }
 }

@@ -1,17 +1,32 @@
 package cutline.runtime.node;
 
 import cutline.runtime.DueTime;
-import cutline.runtime.Untrusted;
+import cutline.runtime.EngineRefusedException;
+import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
+import cutline.runtime.Warning;
 import cutline.runtime.application.ApplicationInvoker;
+import cutline.runtime.application.Notes;
 import cutline.runtime.channel.NodeContext;
+import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.keyed.TimerQueue;
 import cutline.runtime.keyed.TimerQueue.Timer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 
-/** Calls the application for each timer that is due. The timers of one step share its commit. */
+/**
+ * Calls the application for each timer that is due. The timers of one step share its commit.
+ *
+ * <p>A timer that has stopped or hung a process is <i>blocked</i>. The successor must be able to
+ * recognize it, so a timer fires only once it has been committed.
+ */
 final class TimerRunner<M> {
 
   private static final int MAX_PER_STEP = 1_000;
@@ -24,17 +39,65 @@ final class TimerRunner<M> {
 
   private final NodeContext<?, M> context;
   private final ApplicationInvoker<?, M> invoker;
+  private final KeyedState keyed;
   private final TimerQueue queue;
+  private final Notes notes;
+  private final List<Timer> blocked = new ArrayList<>();
 
+  private boolean hasWaitedForCommit;
   private int failedRetries;
 
   /** When the second ends in which {@link #failedRetries} are counted. */
   private long secondEnds = Long.MIN_VALUE;
 
-  TimerRunner(NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, TimerQueue queue) {
+  TimerRunner(NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, KeyedState keyed) {
     this.context = context;
     this.invoker = invoker;
-    this.queue = queue;
+    this.keyed = keyed;
+    this.queue = keyed.timers();
+    this.notes = new Notes(context.store(), StoreKey.TIMER_NOTE);
+  }
+
+  void load() throws Store.StoreException {
+    notes.load();
+    notes.keys().forEach(key -> blocked.add(Timer.ofNote(key)));
+    blocked.forEach(queue::block);
+    deleteOldNotes();
+    for (Timer timer : blocked) {
+      context.warn(
+          new Warning(
+              Warning.Kind.BLOCKED,
+              "%s blocks %s until you retry or cancel it, because %s"
+                  .formatted(context.name(), timer.description(), notes.reason(timer))));
+    }
+  }
+
+  /** Deletes the notes of the timers that have been retried, moved or canceled. */
+  void deleteOldNotes() {
+    for (Iterator<Timer> all = blocked.iterator(); all.hasNext(); ) {
+      Timer timer = all.next();
+      if (!queue.isBlocked(timer)) {
+        notes.remove(timer);
+        all.remove();
+      }
+    }
+  }
+
+  /** Returns the keys of the blocked timers, each with the reason. */
+  SortedMap<String, String> blocked() {
+    deleteOldNotes();
+    SortedMap<String, String> reasons = new TreeMap<>();
+    blocked.forEach(timer -> reasons.put(timer.key(), String.valueOf(notes.reason(timer))));
+    return reasons;
+  }
+
+  void retry(String key) {
+    if (!blocked().containsKey(key)) {
+      throw new EngineRefusedException(
+          EngineRefusedException.Kind.NOT_FOUND,
+          "no timer with the key '%s' is blocked".formatted(key));
+    }
+    blocked.stream().filter(timer -> timer.key().equals(key)).forEach(queue::unblock);
   }
 
   /**
@@ -56,7 +119,13 @@ final class TimerRunner<M> {
     return failure == null ? Long.MAX_VALUE : Math.max(failure.getValue() + RETRY_DELAY, pause);
   }
 
+  /** Returns whether the last {@link #fireDue} has left a timer that wasn't committed yet. */
+  boolean hasWaitedForCommit() {
+    return hasWaitedForCommit;
+  }
+
   void fireDue(long now, StepClock clock) {
+    hasWaitedForCommit = false;
     repeat(() -> retryNext(now), clock);
     repeat(() -> fireNext(now), clock);
   }
@@ -74,6 +143,9 @@ final class TimerRunner<M> {
   private boolean fireNext(long now) {
     Timer first = queue.first();
     if (first == null || first.due() > context.application().timerClock(now)) {
+      return false;
+    } else if (keyed.isUnsaved(first.entry())) {
+      hasWaitedForCommit = true;
       return false;
     }
     fire(first, now);
@@ -98,15 +170,16 @@ final class TimerRunner<M> {
   private boolean fire(Timer timer, long now) {
     String key = timer.key();
     Exception failure =
-        invoker.call(() -> {
-          invoker.keyedState(DueTime.MAP, DueTime.class).remove(key);
-          context.application().onTimer(key, context.sender());
-        });
+        invoker.call(
+            timer,
+            () -> {
+              invoker.keyedState(DueTime.MAP, DueTime.class).remove(key);
+              context.application().onTimer(key, context.sender());
+            });
     if (failure != null) {
       queue.failed(timer, now);
       // The key isn't in the sentence, because the log limits only repeats of the same sentence.
-      Exception named =
-          new ExecutionException("the timer '" + Untrusted.line(key) + "' failed", failure);
+      Exception named = new ExecutionException(timer.description() + " failed", failure);
       context.afterCommit(
           () -> context.listener().failed("a timer was undone, and fires again later", named));
     }

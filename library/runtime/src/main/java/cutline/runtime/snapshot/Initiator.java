@@ -252,6 +252,16 @@ public final class Initiator<S, M> {
     peers.forEach(this::catchUp);
   }
 
+  /** Aborts the snapshots that lack this peer's report, because a blocked channel holds it up. */
+  public void abortBehind(Peer peer, long now) {
+    new LinkedHashMap<>(undecided)
+        .forEach((id, snapshot) -> {
+          if (snapshot.assembly().missing().contains(peer.name())) {
+            decide(id, snapshot.assembly().abort(snapshots.stopReason(peer)), now);
+          }
+        });
+  }
+
   /**
    * Explains a missed deadline. One member that is offline or slow keeps the others from reporting,
    * because they wait for its marker. So the reason names the members that are known to be the
@@ -262,11 +272,6 @@ public final class Initiator<S, M> {
     List<Peer> offline = late.stream().filter(peer -> !peer.isConnected()).toList();
     if (!offline.isEmpty()) {
       return noReportFrom(offline);
-    }
-    for (Peer peer : late) {
-      if (!peer.stopReason().isEmpty()) {
-        return peer.stopReason();
-      }
     }
     String overload = snapshots.overloadReason();
     if (overload != null) {

@@ -179,7 +179,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   /** Returns why one of this process's channels can't be recorded now; {@code null} if all can. */
   @Nullable String overloadReason() {
     for (Peer peer : peers) {
-      String stopReason = undelivered.stopReason(peer.name());
+      String stopReason = stopReason(peer);
       if (!stopReason.isEmpty()) {
         return stopReason;
       }
@@ -191,6 +191,22 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     return recorder.messageBytes() + undelivered.bytes() > limits.recordedBytes()
         ? tooMuchInFlight()
         : null;
+  }
+
+  /** Returns why a channel from or to a peer accepts no more messages; empty if both do. */
+  String stopReason(Peer peer) {
+    String own = undelivered.stopReason(peer.name());
+    return own.isEmpty() ? peer.stopReason() : own;
+  }
+
+  /** Gives up on the parts that wait for a marker from this peer, because none can get through. */
+  public void abandonBehind(Peer peer) {
+    for (SnapshotId id : List.copyOf(machine.undecided())) {
+      RecordingState recording = machine.recording(id);
+      if (recording != null && recording.announced()[peer.index()] < 0) {
+        machine.abandon(id, stopReason(peer));
+      }
+    }
   }
 
   private String tooMuchInFlight() {

@@ -150,11 +150,26 @@ class BlockedChannelTest {
     String reason = b.lastAcknowledgement().getStopReason();
 
     assertThat(reason).startsWith("channel B→A is blocked with 40 messages");
-    assertThat(node.told.warnings).containsExactly(reason);
+    assertThat(node.told.warnings).startsWith(reason).hasSize(2);
     assertThat(node.initiate("later", TIMEOUT)).isEqualTo(new Initiation.Busy(reason));
     assertThat(node.engine.nextStep()).isGreaterThan(node.now);
-    assertThat(node.after(TIMEOUT).told.decisionsOn("request").getFirst().reason())
-        .isEqualTo(reason);
+    assertThat(node.told.decisionsOn("request").getFirst().reason()).isEqualTo(reason);
+  }
+
+  @Test
+  void theSenderLearnsAtOnceThatAChannelHasRoomAgain() {
+    b.says(coins(1, 1, 7)).says(coins(2, 1, 8)).says(messages(3, LIMIT));
+    assertThat(b.lastAcknowledgement().getStopReason()).isNotEmpty();
+    node.act(() -> node.access().drop("1.1"));
+    assertThat(b.lastAcknowledgement().getStopReason()).isEmpty();
+  }
+
+  @Test
+  void aSnapshotFailsAtOnceIfItsMarkerIsBehindMessagesThatThePeerRefuses() {
+    node.pay("C", 1);
+    node.initiate("request", TIMEOUT);
+    c.says(acknowledgement(Acknowledgement.newBuilder().setStopReason("C is stuck")));
+    assertThat(node.told.decisionsOn("request").getFirst().reason()).isEqualTo("C is stuck");
   }
 
   @Test
@@ -171,8 +186,7 @@ class BlockedChannelTest {
     node.pay("C", 1);
     node.pay("C", 1);
     assertThat(node.pay("C", 1).orElseThrow()).endsWith("2 messages; C is stuck");
-    node.initiate("request", Duration.ZERO);
-    assertThat(node.told.decisionsOn("request").getFirst().reason()).isEqualTo("C is stuck");
+    assertThat(node.initiate("request", TIMEOUT)).isEqualTo(new Initiation.Busy("C is stuck"));
 
     c.close();
     PlayedPeer.connected(node.step().soon(), "C");

@@ -49,6 +49,16 @@ class FencingTest extends HandshakeFixture {
     assertThat(b.told.warnings).isEmpty();
   }
 
+  @Test
+  void aSuccessorThatHasClaimedTheDatabaseWaitsOnlyUntilTheConnectionHasEnded() {
+    PlayedPeer real = agreed(greetingOfA());
+    var successor = greetingOfA().setIncarnation(2).setNonce(9).setClaimed(true);
+    assertRefused(a(successor), Code.CONNECTED, "another process named A is connected to B");
+    real.close();
+    b.step();
+    assertAccepted(a(successor));
+  }
+
   /**
    * A process may find out only during the handshake that it was started from an old copy. Until
    * its handshake is complete, B must still accept the original.

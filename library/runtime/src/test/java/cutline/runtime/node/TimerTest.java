@@ -120,8 +120,9 @@ class TimerTest {
             throw new IllegalStateException("planned");
           }
         };
+    assertThat(at(0)).as("timers that aren't committed yet").isEmpty();
     assertThat(at(0)).isEqualTo("ad");
-    assertThat(store.commits()).isOne();
+    assertThat(store.commits()).isEqualTo(2);
     assertThat(failures.getFirst()).hasMessageContaining("'b'").hasRootCauseMessage("planned");
 
     diary.afterwards = (_, _) -> {};
@@ -140,6 +141,7 @@ class TimerTest {
     engine.post(access -> keys.forEach(key -> timers(access).put(key, new DueTime(0))));
     set("beat", SECOND + 1);
     diary.afterwards = (key, _) -> failUnless(key, "beat");
+    at(-1);
     IntStream.range(0, 3).forEach(_ -> at(0));
     assertThat(failures).hasSize(3_000);
 
@@ -165,11 +167,21 @@ class TimerTest {
     set("b", 2);
     engine.post(access -> access.initiate("snapshot", World.LONG));
     diary.afterwards = (key, _) -> failUnless(key, "b");
+    at(0);
     assertThat(at(2)).isEqualTo("b");
 
     diary.afterwards = (_, _) -> {};
     engine.post(access -> access.restore("restore", new SnapshotId("A", 1, 1), World.LONG));
     assertThat(at(2)).isEqualTo("ab");
+  }
+
+  @Test
+  void aTimerFiresEvenIfEveryStepSetsItAgain() {
+    for (int step = 1; step <= 3; step++) {
+      set("a", step);
+      at(9);
+    }
+    assertThat(diary.state).isEqualTo("aa");
   }
 
   @Test
@@ -186,12 +198,13 @@ class TimerTest {
       throws Exception {
     List<String> keys = IntStream.range(1_000, 3_100).mapToObj(String::valueOf).toList();
     engine.post(access -> keys.forEach(key -> timers(access).put(key, new DueTime(0))));
+    at(-1);
     assertThat(at(0)).endsWith("1999");
     assertThat(engine.nextStep()).isZero();
     if (isCommitted) {
-      store.crashAfter(2);
+      store.crashAfter(3);
     } else {
-      store.crashBefore(2);
+      store.crashBefore(3);
     }
     assertThatThrownBy(() -> at(0)).isInstanceOf(FragileStore.Crash.class);
 
@@ -205,6 +218,7 @@ class TimerTest {
     set("a", 1);
     engine.post(access -> access.initiate("snapshot", World.LONG));
     set("b", 2);
+    at(0);
     assertThat(at(1)).isEqualTo("a");
 
     List<String> calls = new ArrayList<>();

@@ -1,0 +1,190 @@
+package cutline.postgres;
+
+import static cutline.postgres.Databases.TIMEOUT;
+import static cutline.postgres.Databases.commitInBackground;
+import static cutline.postgres.Databases.put;
+import static cutline.postgres.Databases.source;
+import static cutline.postgres.Databases.sql;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import cutline.runtime.Batch;
+import cutline.runtime.Store;
+import cutline.servers.PostgresCluster;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** When the lock passes from the owner to a standby node, and when it must not. */
+@Tag("long")
+@SuppressWarnings("NullAway.Init") // JUnit starts the server.
+class MemberLockIT {
+
+  private static final String HOLDER =
+      "SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND granted";
+  private static final Schema PUBLIC = Schema.named("public");
+
+  private static PostgresCluster server;
+
+  private final Queue<String> reports = new ConcurrentLinkedQueue<>();
+  private final ScheduledExecutorService pulses = Executors.newSingleThreadScheduledExecutor();
+  private final ExecutorService standbys = Executors.newCachedThreadPool();
+  private final List<Store> stores = new ArrayList<>();
+  private Store owner;
+  private Future<?> pulse;
+
+  @BeforeAll
+  static void startServer() throws Exception {
+    server = new PostgresCluster();
+    server.create("bank");
+  }
+
+  @AfterAll
+  static void stopServer() throws Exception {
+    server.close();
+  }
+
+  @BeforeEach
+  void startOwner() throws Exception {
+    owner = PostgresStore.open(source(server), PUBLIC, "A", reports::add);
+    stores.add(owner);
+    pulse = pulses.scheduleWithFixedDelay(owner::pulse, 0, 200, TimeUnit.MILLISECONDS);
+  }
+
+  @AfterEach
+  void stop() {
+    pulses.shutdownNow();
+    standbys.shutdownNow();
+    standbys.close();
+    stores.forEach(Store::close);
+    await().atMost(TIMEOUT).until(() -> sql(server, HOLDER).isEmpty());
+  }
+
+  private Future<Store> standBy(PGSimpleDataSource source) throws InterruptedException {
+    CountDownLatch standsBy = new CountDownLatch(1);
+    Future<Store> standby =
+        standbys.submit(() -> {
+          Store store =
+              new PostgresStore(source, PUBLIC, "A", standsBy::countDown, reports::add, () -> {});
+          stores.add(store);
+          return store;
+        });
+    standsBy.await();
+    return standby;
+  }
+
+  private void awaitReports(String text, int count) {
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> reports.stream().filter(line -> line.contains(text)).count() >= count);
+  }
+
+  /** The standby sends no pulse, like one that freezes between its lock and its claim. */
+  @Test
+  void whoeverWaitsForTheLockEndsASilentHolder() throws Exception {
+    Future<Store> standby = standBy(source(server));
+    pulse.cancel(false);
+    Store frozen = standby.get();
+    owner.commit(put("after"));
+    awaitReports("is silent, so this one has ended its session", 2);
+    assertThatThrownBy(frozen::checkOwner).hasMessageContaining("during this start");
+  }
+
+  @Test
+  void aLockedTableCostsTheOwnerNeitherItsSessionNorItsLock() throws Exception {
+    Future<Store> standby = standBy(source(server));
+    String holder = sql(server, HOLDER);
+    Future<String> commit;
+    try (Connection other = source(server).getConnection();
+        Statement statement = other.createStatement()) {
+      statement.execute("BEGIN; LOCK cutline_entry");
+      commit = commitInBackground(owner, "during");
+      awaitReports("A is waiting for its database", 1);
+    }
+    commit.get();
+    assertThat(sql(server, HOLDER)).isEqualTo(holder);
+    assertThat(standby).isNotDone();
+  }
+
+  private static void setReadOnly(boolean isReadOnly) throws SQLException {
+    sql(server, "ALTER SYSTEM SET default_transaction_read_only = " + isReadOnly);
+    sql(server, "SELECT pg_reload_conf()");
+  }
+
+  @Test
+  void aReadOnlyServerIsAnOutageForTheStandbyToo() throws Exception {
+    Future<Store> standby = standBy(source(server));
+    Future<String> commit;
+    setReadOnly(true);
+    try {
+      awaitReports("read-only", 1);
+      commit = commitInBackground(owner, "during");
+      awaitReports("read-only", 2);
+    } finally {
+      setReadOnly(false);
+    }
+    commit.get();
+    awaitReports("has its database again", 2);
+    assertThat(standby).isNotDone();
+  }
+
+  @Test
+  void aStandbyThatCannotSeeTheOwnersSessionSaysSo() throws Exception {
+    sql(server, "CREATE ROLE other LOGIN PASSWORD '%s'".formatted(PostgresCluster.PASSWORD));
+    sql(
+        server,
+        "GRANT ALL ON SCHEMA public TO other; GRANT ALL ON ALL TABLES IN SCHEMA public TO other");
+    PGSimpleDataSource other = source(server);
+    other.setUser("other");
+    other.setPassword(PostgresCluster.PASSWORD);
+    Future<Store> standby = standBy(other);
+    awaitReports("can't replace the owner of A", 1);
+    sql(server, "GRANT pg_read_all_stats, pg_signal_backend TO other");
+    pulse.cancel(false);
+    standby.get().checkOwner();
+  }
+
+  @Test
+  void aWarningThatIsNotAboutReplicationIsLoggedOnceAndStopsNothing() throws Exception {
+    sql(
+        server,
+        "CREATE FUNCTION warn() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE WARNING ''vacuum soon''; RETURN NULL; END';"
+            + "CREATE TRIGGER warn AFTER UPDATE ON cutline_member EXECUTE FUNCTION warn()");
+    try {
+      owner.commit(put("first"));
+      owner.commit(put("second"));
+    } finally {
+      sql(server, "DROP FUNCTION warn CASCADE");
+    }
+    assertThat(reports).containsExactly("the database warns: vacuum soon");
+  }
+
+  /** The server shows a sign of life only between statements. */
+  @Test
+  void aLargeCommitTakesSeveralStatements() {
+    Batch batch = new Batch();
+    for (int i = 0; i < 3; i++) {
+      batch.put("key " + i, new byte[Statements.PAGE_BYTES]);
+    }
+    Sql commit = new Statements("public", "A", 1).commit(new Statements.Head(1, 1), batch);
+    assertThat(commit.text().split("INSERT", -1)).hasSize(4);
+  }
+}

@@ -1,0 +1,47 @@
+package cutline.runtime.application;
+
+import cutline.runtime.Store;
+import cutline.runtime.StoreKey;
+import cutline.runtime.Trigger;
+import cutline.runtime.channel.BufferedStore;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The notes that earlier processes have left about one kind of {@link Trigger}. */
+public final class Notes {
+
+  private final BufferedStore store;
+  private final StoreKey kind;
+
+  /** What each trigger has done, by the key of its note. */
+  private final Map<String, String> reasons = new TreeMap<>();
+
+  public Notes(BufferedStore store, StoreKey kind) {
+    this.store = store;
+    this.kind = kind;
+  }
+
+  public void load() throws Store.StoreException {
+    store.scan(
+        kind.key(), (key, reason) -> reasons.put(key, new String(reason, StandardCharsets.UTF_8)));
+  }
+
+  public List<String> keys() {
+    return List.copyOf(reasons.keySet());
+  }
+
+  /** Returns what this has done to an earlier process; {@code null} if there is no note. */
+  public @Nullable String reason(Trigger trigger) {
+    return reasons.isEmpty() ? null : reasons.get(trigger.noteKey());
+  }
+
+  public void remove(Trigger trigger) {
+    if (reason(trigger) != null) {
+      reasons.remove(trigger.noteKey());
+      store.delete(trigger.noteKey());
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package cutline.runtime.node;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the callers of an engine that has stopped what became of their calls. A call's outcome is
+ * unknown only if the store was in the middle of its commit, or it has stopped the engine. Any
+ * thread may use this class.
+ */
+final class Answers {
+
+  /** Passes a call's result on, after its commit. */
+  record Answer<T extends @Nullable Object>(CompletableFuture<T> future, T value)
+      implements Runnable {
+
+    @Override
+    public void run() {
+      future.complete(value);
+    }
+  }
+
+  /** The actions, among them answers, that belong to the latest commit. */
+  private List<Runnable> actions = List.of();
+
+  private @Nullable CompletableFuture<?> culprit;
+  private boolean isDurable;
+  private boolean isClosed;
+
+  /** Returns whether the commit may begin, which it may not after {@link #close}. */
+  synchronized boolean beginCommit(List<Runnable> afterCommit) {
+    if (!isClosed) {
+      actions = List.copyOf(afterCommit);
+      isDurable = false;
+    }
+    return !isClosed;
+  }
+
+  /** A refusal would invite the caller to repeat this call, and to stop the successor, too. */
+  synchronized void blame(CompletableFuture<?> call) {
+    culprit = call;
+  }
+
+  synchronized void committed() {
+    isDurable = true;
+  }
+
+  /** Lets go of the answers, which have all been given. */
+  synchronized void forget() {
+    actions = List.of();
+  }
+
+  /** Ends the calls of the latest commit. Any call that is still pending never takes effect. */
+  synchronized void close(RuntimeException unknownOutcome) {
+    isClosed = true;
+    if (culprit != null) {
+      culprit.completeExceptionally(unknownOutcome);
+    }
+    for (Runnable action : actions) {
+      if (action instanceof Answer<?> answer && isDurable) {
+        answer.run();
+      } else if (action instanceof Answer<?> answer) {
+        answer.future().completeExceptionally(unknownOutcome);
+      }
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package cutline.runtime.channel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import cutline.runtime.Connection;
+import cutline.runtime.MalformedException;
+import cutline.runtime.wire.Frame;
+import cutline.runtime.wire.Hello;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PulsesTest {
+
+  private static final byte[] PULSE = Frame.newBuilder().setPulse(true).build().toByteArray();
+
+  private static final class Wire implements Connection {
+    final List<byte[]> sent = new ArrayList<>();
+    long reads;
+    boolean isClosed;
+
+    @Override
+    public void send(List<byte[]> frames) {
+      sent.addAll(frames);
+    }
+
+    @Override
+    public long reads() {
+      return reads;
+    }
+
+    @Override
+    public void close() {
+      isClosed = true;
+    }
+
+    @Override
+    public String remote() {
+      return "B";
+    }
+
+    @Override
+    public void limitUnread(int bytes) {}
+
+    @Override
+    public void pauseReading() {}
+
+    @Override
+    public void resumeReading() {}
+  }
+
+  private final Wire wire = new Wire();
+  private final Mailbox mailbox = new Mailbox();
+  private final Pulses pulses = mailbox.pulses();
+  private final Session session = new Session(wire, mailbox, null, false);
+
+  private void hearHello(boolean offersPulses) throws MalformedException {
+    session.received(
+        Frame.newBuilder()
+            .setHello(Hello.newBuilder().setPulse(offersPulses))
+            .build()
+            .toByteArray());
+  }
+
+  private void look(int times) {
+    for (int i = 0; i < times; i++) {
+      pulses.send();
+      pulses.closeSilent();
+    }
+  }
+
+  @Test
+  void aConnectionEndsAfterTenLooksWithoutAByte() throws MalformedException {
+    pulses.turnOn();
+    hearHello(true);
+    look(20);
+    assertThat(wire.isClosed).as("before this process has said hello").isFalse();
+    session.greet(Hello.getDefaultInstance());
+    look(9);
+    wire.reads++;
+    look(10);
+    assertThat(wire.isClosed).isFalse();
+    assertThat(pulses.closeSilent()).containsExactly("B");
+    assertThat(wire.isClosed).isTrue();
+    assertThat(wire.sent.getLast()).isEqualTo(PULSE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, true"})
+  void thereAreNoPulsesUnlessBothHellosOfferThem(boolean ours, boolean theirs)
+      throws MalformedException {
+    if (ours) {
+      pulses.turnOn();
+    }
+    session.greet(Hello.getDefaultInstance());
+    hearHello(theirs);
+    look(20);
+    assertThat(wire.sent).hasSize(1);
+    assertThat(WireMessages.parse(wire.sent.getFirst()).getHello().getPulse()).isEqualTo(ours);
+    assertThat(wire.isClosed).isFalse();
+  }
+
+  @Test
+  void aBranchKnowsNoPulse() {
+    assertThatThrownBy(() -> session.received(PULSE)).hasMessageContaining("unknown kind");
+  }
+}
