@@ -133,6 +133,36 @@ public final class Machines implements AutoCloseable {
     return on("three", line).awaitErr(".* ready to accept connections");
   }
 
+  /** Starts a standby server beside {@link #startPostgres}, on port 5433. */
+  public Program startReplica() throws IOException {
+    String line =
+        """
+        exec unshare --map-user=65534 sh -ec '
+          %1$s/pg_basebackup -h 127.0.0.1 -D replica --checkpoint=fast --no-sync --write-recovery-conf
+          exec %1$s/postgres -D replica -p 5433 -k ""'\
+        """
+            .formatted(PostgresCluster.installed().orElseThrow());
+    return on("three", line).awaitErr(".* ready to accept read.only connections");
+  }
+
+  /** Starts PgBouncer as a session pooler before {@link #startPostgres}, on port 6432. */
+  public Program startPooler() throws IOException {
+    Prerequisite.require(Files.exists(Path.of("/usr/sbin/pgbouncer")), "pgbouncer");
+    Files.writeString(
+        directory.resolve("three/pooler.ini"),
+        """
+        [databases]
+        bank = host=127.0.0.1 user=bank
+        [pgbouncer]
+        listen_addr = 0.0.0.0
+        unix_socket_dir =
+        auth_type = any
+        ignore_startup_parameters = extra_float_digits,search_path
+        """);
+    return on("three", "exec unshare --map-user=65534 /usr/sbin/pgbouncer pooler.ini")
+        .awaitErr(".* process up: .*");
+  }
+
   public void writeEverywhere(String file, String text) throws IOException {
     for (String machine : NAMES) {
       Files.writeString(directory.resolve(machine).resolve(file), text);

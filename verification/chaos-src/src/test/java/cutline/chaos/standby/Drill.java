@@ -165,8 +165,17 @@ final class Drill implements AutoCloseable {
 
   /** Runs SQL as the nodes' role, and returns its rows. */
   List<String> sql(String sql) throws Exception {
+    return sql("bank", sql);
+  }
+
+  List<String> sqlAsSuperuser(String sql) throws Exception {
+    return sql("nobody", sql);
+  }
+
+  private List<String> sql(String role, String sql) throws Exception {
     Program psql =
-        machines.on("three", "exec psql -XAtq -h 127.0.0.1 -U bank -c \"%s\"".formatted(sql));
+        machines.on(
+            "three", "exec psql -XAtq -h 127.0.0.1 -d bank -U %s -c \"%s\"".formatted(role, sql));
     assertThat(psql.exitCode()).as("%s", psql.err()).isZero();
     return psql.out();
   }
@@ -175,6 +184,10 @@ final class Drill implements AutoCloseable {
     sql(
         "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = '%s'"
             .formatted(process.id()));
+  }
+
+  Program server() {
+    return server;
   }
 
   void restartServer() throws Exception {

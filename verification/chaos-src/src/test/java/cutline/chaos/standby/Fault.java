@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** The ways in which a node of a {@link Drill} can lose its owner. Each leaves a working system. */
@@ -14,6 +16,13 @@ enum Fault {
   KILL,
   /** The node stops after an {@link Error}, but its process neither closes it nor exits. */
   STOP,
+  /** The owner is frozen until its successor works, and then wakes up. */
+  FREEZE,
+  FREEZE_IN_COMMIT,
+  HUNG_CALL,
+  /** A message stops the owner with an {@link Error}. Its successor waits to be told to retry. */
+  BAD_MESSAGE,
+  HUNG_MESSAGE,
   /** The owner is killed while two processes stand by. */
   TWO_STANDBYS,
   /** The owner's process ends during a restore that it coordinates. */
@@ -43,6 +52,11 @@ enum Fault {
     switch (this) {
       case CLOSE -> owner.tell("close");
       case STOP -> owner.tell("error");
+      case FREEZE -> owner.program().signal("STOP");
+      case FREEZE_IN_COMMIT -> owner.tell("freezeInCommit");
+      case HUNG_CALL -> owner.tell("hang");
+      case BAD_MESSAGE -> payBadly(drill, owner, "error", "StackOverflowError");
+      case HUNG_MESSAGE -> payBadly(drill, owner, "hang", "hung");
       case RESTORE_AS_COORDINATOR -> dieInRestore(drill, owner, owner);
       case RESTORE_AS_PARTICIPANT ->
           dieInRestore(drill, owner, drill.owner(node.equals("A") ? "C" : "A"));
@@ -55,7 +69,26 @@ enum Fault {
               });
       default -> owner.kill();
     }
-    return Duration.ofNanos(drill.awaitSuccessor(owner) - start);
+    Duration time = Duration.ofNanos(drill.awaitSuccessor(owner) - start);
+    if (this == FREEZE || this == FREEZE_IN_COMMIT) {
+      owner.program().signal("CONT");
+    }
+    if (EnumSet.of(FREEZE, FREEZE_IN_COMMIT, HUNG_CALL, HUNG_MESSAGE).contains(this)) {
+      assertThat(owner.await("ended").rest()).contains("has replaced this one");
+    }
+    return time;
+  }
+
+  private static void payBadly(Drill drill, TellerProcess owner, String effect, String reason)
+      throws Exception {
+    TellerProcess sender = drill.owner(owner.node().equals("A") ? "C" : "A");
+    assertThat(sender.ask("payBadly %s %s".formatted(owner.node(), effect))).isEqualTo("done");
+    TellerProcess successor = drill.successor(owner.node(), List.of(owner));
+    String answer =
+        Drill.eventually(
+            successor.id() + " blocks the message",
+            () -> Optional.of(successor.ask("retry")).filter(each -> !each.startsWith("failed")));
+    assertThat(answer).contains(reason);
   }
 
   /** All owners on the machine lose their sessions, and must stop once the machine is back. */

@@ -50,6 +50,9 @@ class StandbyIT {
     "CLOSE, A",
     "KILL, C",
     "STOP, B",
+    "FREEZE, C",
+    "FREEZE_IN_COMMIT, A",
+    "BAD_MESSAGE, B",
     "TWO_STANDBYS, B",
     "RESTORE_AS_COORDINATOR, A",
     "RESTORE_AS_PARTICIPANT, C",
@@ -58,6 +61,25 @@ class StandbyIT {
   })
   void aStandbyTakesOver(Fault fault, String node) throws Exception {
     fault.strike(drill, node);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HUNG_CALL, A", "HUNG_MESSAGE, C"})
+  @Tag("endurance")
+  void aStandbyTakesOverFromAHungOwner(Fault fault, String node) throws Exception {
+    fault.strike(drill, node);
+  }
+
+  /** The pooler's session with the server stays healthy, so only the pulse can tell. */
+  @Test
+  @Tag("endurance")
+  void aStandbyTakesOverFromAnOwnerThatVanishesBehindPgBouncer() throws Exception {
+    try (var _ = drill.machines.startPooler()) {
+      TellerProcess pooled = drill.replaceStandbys("B", "-Dserver=three:6432");
+      Fault.CLOSE.strike(drill, "B");
+      assertThat(drill.owner("B")).isEqualTo(pooled);
+      Fault.VANISHED_MACHINE.strike(drill, "B");
+    }
   }
 
   @Test

@@ -22,6 +22,8 @@ class TakeoverBenchmark {
       measure(drill, "close", Fault.CLOSE, "ABCABCABC");
       measure(drill, "kill", Fault.KILL, "ABCABCABC");
       measure(drill, "vanish", Fault.VANISHED_MACHINE, "ABC");
+      measure(drill, "freeze", Fault.FREEZE, "ABC");
+      measure(drill, "hang", Fault.HUNG_CALL, "ABC");
       drill.owner("B").ask("fill 1000000");
       measure(drill, "million", Fault.KILL, "BBB");
     }

@@ -1,6 +1,7 @@
 package cutline.chaos.standby;
 
 import cutline.api.Application;
+import cutline.api.BlockedChannel;
 import cutline.api.Codec;
 import cutline.api.Context;
 import cutline.api.Cutline;
@@ -26,6 +27,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -54,6 +56,9 @@ public final class Teller implements Application<Teller.State, Teller.Payment> {
   private State state = new State(OPENING_BALANCE, 0);
   private long calls;
 
+  /** Whether this process can handle the payments whose ids end in "error" or "hang". */
+  private volatile boolean isFixed;
+
   /** Runs whenever the state is loaded, restored or undone. */
   private volatile Runnable onRestore = () -> {};
 
@@ -61,12 +66,21 @@ public final class Teller implements Application<Teller.State, Teller.Payment> {
   public void deliver(String from, Payment payment, Context<Payment> context) {
     state = new State(state.balance() + 1, state.payments());
     context.keyedState("received", Integer.class).merge(payment.id(), 1, Integer::sum);
+    if (!isFixed && payment.id().endsWith("error")) {
+      throw new StackOverflowError("planned");
+    } else if (!isFixed && payment.id().endsWith("hang")) {
+      hang();
+    }
     String sender = payment.id().split("-", 2)[0];
     context.afterCommit(() -> {
       if (heard.add(sender)) {
         say("heard " + sender);
       }
     });
+  }
+
+  private static void hang() {
+    new Semaphore(0).acquireUninterruptibly();
   }
 
   @Override
@@ -100,7 +114,9 @@ public final class Teller implements Application<Teller.State, Teller.Payment> {
 
   private void run(Scanner input) throws Exception {
     var database = new PGSimpleDataSource();
-    database.setUrl("jdbc:postgresql://three/bank?user=bank&ApplicationName=" + id);
+    String server = System.getProperty("server", "three");
+    database.setUrl("jdbc:postgresql://%s/bank?user=bank&ApplicationName=%s".formatted(server, id));
+    database.setSocketFactory(FreezingSockets.class.getName());
     database.setCurrentSchema(System.getProperty("schema", "public"));
     var builder =
         Cutline.node(name, this)
@@ -187,6 +203,20 @@ public final class Teller implements Application<Teller.State, Teller.Payment> {
                     throw new OutOfMemoryError("planned");
                   })
               .join();
+      case "hang" -> node.run((_, _) -> hang()).join();
+      case "sleep" ->
+          node.run((_, _) -> sleep(Duration.ofSeconds(Long.parseLong(command[2])))).join();
+      case "freezeInCommit" -> node.run((_, context) -> freezeInCommit(context)).join();
+      case "payBadly" ->
+          payBadly(node, command[2], new Payment(id + "-" + command[0] + command[3]));
+      case "retry" -> {
+        BlockedChannel<Payment> blocked = node.blockedChannels().join().getFirst();
+        isFixed = true;
+        node.retry(blocked.messageId()).join();
+        isFixed = false;
+        return blocked.reason();
+      }
+      case "clear" -> node.run((_, context) -> filler(context).clear()).join();
       case "fill" -> fill(node, Integer.parseInt(command[2]));
       case "unfill" -> {
         return node.call((_, context) -> filler(context).remove("0") != null).join();
@@ -205,6 +235,31 @@ public final class Teller implements Application<Teller.State, Teller.Payment> {
       default -> throw new IllegalArgumentException(command[1]);
     }
     return "done";
+  }
+
+  private static void sleep(Duration time) {
+    try {
+      Thread.sleep(time);
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Writes 5 MB, of which the server gets about half. */
+  private static void freezeInCommit(Context<Payment> context) {
+    for (int key = 0; key < 100; key++) {
+      context.keyedState("large", String.class).put("" + key, "x".repeat(50_000));
+    }
+    FreezingSockets.BUDGET.set(2_500_000);
+  }
+
+  private void payBadly(Node<State, Payment, Teller> node, String to, Payment payment) {
+    node.run(
+            (_, context) -> {
+              context.send(to, payment);
+              state = new State(state.balance() - 1, state.payments());
+            })
+        .join();
   }
 
   private static Map<String, Long> filler(Context<Payment> context) {
