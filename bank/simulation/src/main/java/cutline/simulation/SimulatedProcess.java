@@ -422,7 +422,9 @@ final class SimulatedProcess implements BugInjector.Site {
     return other.unacknowledgedMessages(name).stream()
         .map(message -> ByteString.copyFrom(world.codec.encodeMessage(message)))
         .map(bytes ->
-            ArrivedMessage.decode(world.oracle.name(sender), 0, List.of(), bytes, world.codec))
+            new ArrivedMessage<TracedTransfer>(
+                    world.oracle.name(sender), 0, List.of(), bytes, null, new ArrayList<>())
+                .decoded(world.codec))
         .toList();
   }
 

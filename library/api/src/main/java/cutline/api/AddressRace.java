@@ -21,9 +21,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One dial to a peer, at all its addresses. The first to connect wins, so a frozen process delays
- * nobody. The dial fails only once all have failed, because the node may then skip the peer. Until
- * then, it keeps trying those that have failed, because a successor may be about to listen there.
+ * One dial to a peer, at all its addresses. The first to connect wins, so the dial doesn't wait for
+ * a frozen process. The dial fails only once all have failed, because the node may then skip the
+ * peer. Until then, it keeps trying those that have failed, because a successor may be about to
+ * listen there.
  *
  * <p>A wrong process, such as one that has been replaced, may be the quickest to answer. So the
  * winners of earlier races start late, the most recent one last.
@@ -74,7 +75,9 @@ final class AddressRace {
       }
       if (winners.contains(address)) {
         handicapped.add(address);
-        later(HANDICAP.multipliedBy(handicapped.size()), this::startHandicapped);
+        if (!dialer.isPatient()) {
+          later(HANDICAP.multipliedBy(handicapped.size()), this::startHandicapped);
+        }
       } else {
         start(address);
       }

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Lets a node that is being closed finish what it has begun. The application's code may run until
- * it counts as hung. The store and the peers get a few seconds.
+ * it counts as hung. The store and the peers get a few seconds for each answer.
  */
 final class Drain {
 
@@ -34,7 +34,7 @@ final class Drain {
       wasInterrupted |= Thread.interrupted();
       long start = System.nanoTime();
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      waited += watchdog.isWorking() ? 0 : System.nanoTime() - start;
+      waited = watchdog.isWorking() ? 0 : waited + System.nanoTime() - start;
     }
     if (wasInterrupted) {
       Thread.currentThread().interrupt();

@@ -152,8 +152,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * @param action may change the application and send messages, but must not block
    * @return a future with the action's result, which completes once all effects of the action are
    *     durable. If the action throws an exception, its changes are undone and the future fails
-   *     with the same exception. If the node stops during the action or its commit, the future
-   *     fails with an {@link OutcomeUnknownException}
+   *     with the same exception. If the node stops during the commit, or because the action has
+   *     thrown an {@link Error}, the future fails with an {@link OutcomeUnknownException}
    */
   public <T extends @Nullable Object> CompletableFuture<T> call(
       BiFunction<A, Context<M>, T> action) {
@@ -316,8 +316,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   /**
    * Returns the keys of the timers that have stopped or hung a process, each with the reason. Such
-   * a timer doesn't fire until you call {@link #retryTimer}, or set it to another time. To get rid
-   * of it, call {@link Context#cancelTimer}.
+   * a timer doesn't fire until you call {@link #retryTimer}, even if it is set to another time. To
+   * get rid of it, call {@link Context#cancelTimer}.
    */
   public CompletableFuture<SortedMap<String, String>> blockedTimers() {
     return requests.query(() -> actions.call(NodeAccess::blockedTimers));
@@ -366,8 +366,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /**
    * Stops the node. It refuses the requests that haven't begun with {@link Reason#STOPPED}, and
    * finishes the others, except for snapshots. If your code {@linkplain NodeBuilder#hangTimeout
-   * hangs}, its call is undone and refused, too. An outcome stays unknown only if the store, or
-   * another node in a restore, doesn't answer within five seconds.
+   * hangs}, its call is undone and refused, too. An outcome stays unknown only if the store doesn't
+   * answer within five seconds, or a restore can't finish.
    *
    * <p>Unless the node runs {@linkplain NodeBuilder#inMemory in memory}, the next start resumes
    * from its store.

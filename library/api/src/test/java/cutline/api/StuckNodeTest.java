@@ -156,6 +156,40 @@ class StuckNodeTest {
     assertThat(attempts).hasValue(3);
   }
 
+  @Test
+  void aMessageThatHasStoppedTheDecoderIsNotDecodedAgain() throws IOException {
+    Codec<String, String> fragile =
+        new Codec<>() {
+          @Override
+          public byte[] encodeMessage(String message) {
+            return CODEC.encodeMessage(message);
+          }
+
+          @Override
+          public String decodeMessage(byte[] bytes) {
+            throw new OutOfMemoryError("planned");
+          }
+
+          @Override
+          public byte[] encodeState(String state) {
+            return CODEC.encodeState(state);
+          }
+
+          @Override
+          public String decodeState(byte[] bytes) throws IOException {
+            return CODEC.decodeState(bytes);
+          }
+        };
+    b = nodes.start("B", new Diary(), fragile);
+    send("1");
+    assertThatThrownBy(b.ended()::join).hasMessageContaining("OutOfMemoryError");
+    b = nodes.start("B", new Diary(), fragile);
+    assertThat(blocked().reason()).contains("OutOfMemoryError");
+    restartB();
+    b.retry(blocked().messageId()).join();
+    assertThat(text()).isEqualTo("1");
+  }
+
   /** Restored messages have no numbers in a log, and these two are even equal. */
   @Test
   void theRightOneOfTheRestoredMessagesIsBlocked() throws IOException {
@@ -185,6 +219,9 @@ class StuckNodeTest {
     awaitError();
     restartB();
     String key = b.blockedTimers().join().firstKey();
+    b.run((_, context) -> context.setTimer(key, Instant.EPOCH.plusSeconds(1))).join();
+    restartB();
+    b.run((_, context) -> context.setTimer(key, Instant.EPOCH.plusSeconds(2))).join();
     b.run((_, context) -> context.setTimer("later", Instant.now())).join();
     eventually(() -> text().equals("later"));
     assertThat(a.snapshot(TIMEOUT).join().timers("B")).containsOnlyKeys(key);

@@ -2,7 +2,6 @@ package cutline.runtime;
 
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param entry the message's number in the channel's log. Messages from an earlier epoch count up
  *     to -1, so that each keeps its number while those before it are delivered
  * @param carried the snapshots whose cut the sender had passed; empty on a FIFO channel
- * @param message {@code null} if {@code bytes} can't be decoded
+ * @param message {@code null} if {@code bytes} haven't been decoded, or can't be
  * @param inFlight the snapshots that have recorded the message so far; this list grows
  */
 public record ArrivedMessage<M>(
@@ -25,25 +24,23 @@ public record ArrivedMessage<M>(
     List<SnapshotId> inFlight)
     implements Trigger {
 
-  /** Decodes a message that no snapshot has recorded yet. */
-  public static <M> ArrivedMessage<M> decode(
-      String from,
-      long entry,
-      List<SnapshotId> carried,
-      ByteString bytes,
-      MessageCodec<?, M> codec) {
-    M message;
+  /** Returns this message, decoded anew if that is possible. */
+  public ArrivedMessage<M> decoded(MessageCodec<?, M> codec) {
+    M decoded;
     try {
-      message = codec.decodeMessage(bytes.toByteArray());
+      decoded = codec.decodeMessage(bytes.toByteArray());
     } catch (MalformedException e) {
-      message = null; // The attempt to deliver the message reports the reason.
+      decoded = null; // The attempt to deliver the message reports the reason.
     }
-    return new ArrivedMessage<>(from, entry, carried, bytes, message, new ArrayList<>());
+    return new ArrivedMessage<>(from, entry, carried, bytes, decoded, inFlight);
   }
 
+  /**
+   * A message that has stopped the decoder has its own note, because it mustn't be decoded again.
+   */
   @Override
   public String noteKey() {
-    return StoreKey.MESSAGE_NOTE.key(entry + " " + from);
+    return StoreKey.MESSAGE_NOTE.key((message == null ? "undecoded " : "") + entry + " " + from);
   }
 
   @Override
@@ -52,7 +49,7 @@ public record ArrivedMessage<M>(
         .formatted(
             entry > 0 ? "message " + entry : "a restored message",
             from,
-            message == null ? "unreadable" : message.getClass().getTypeName(),
+            message == null ? "not decoded" : message.getClass().getTypeName(),
             bytes.size());
   }
 }

@@ -34,7 +34,7 @@ public enum StoreKey {
   OLD_VALUES("old ", OnRestore.KEEP),
   /** While a restore changes the keyed state: its snapshot; empty if that had no keyed entries. */
   ROLLBACK("rollback", OnRestore.REWRITE),
-  /** The timers that have stopped or hung a process, by time and key. */
+  /** The timers that have stopped or hung a process, by key. */
   TIMER_NOTE("timer note ", OnRestore.KEEP),
 
   /** What each peer has sent and received. A restore keeps only its incarnation and objection. */

@@ -30,6 +30,14 @@ public interface Transport {
       return false;
     }
 
+    /**
+     * Returns whether the dial must reach the address whose turn it is, even if that is slow,
+     * because the answer decides whether the peer is absent.
+     */
+    default boolean isPatient() {
+      return false;
+    }
+
     /** Called before any frame arrives. Returns the receiver for the new connection. */
     Receiver connected(Connection connection);
 

@@ -5,8 +5,9 @@ import cutline.runtime.StoreKey;
 import cutline.runtime.Trigger;
 import cutline.runtime.channel.BufferedStore;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +30,8 @@ public final class Notes {
         kind.key(), (key, reason) -> reasons.put(key, new String(reason, StandardCharsets.UTF_8)));
   }
 
-  public List<String> keys() {
-    return List.copyOf(reasons.keySet());
+  public Set<String> keys() {
+    return Collections.unmodifiableSet(reasons.keySet());
   }
 
   /** Returns what this has done to an earlier process; {@code null} if there is no note. */
@@ -38,10 +39,9 @@ public final class Notes {
     return reasons.isEmpty() ? null : reasons.get(trigger.noteKey());
   }
 
-  public void remove(Trigger trigger) {
-    if (reason(trigger) != null) {
-      reasons.remove(trigger.noteKey());
-      store.delete(trigger.noteKey());
+  public void remove(String key) {
+    if (reasons.remove(key) != null) {
+      store.delete(key);
     }
   }
 }

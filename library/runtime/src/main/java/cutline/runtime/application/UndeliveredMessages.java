@@ -2,6 +2,7 @@ package cutline.runtime.application;
 
 import static cutline.runtime.Invariant.check;
 
+import com.google.protobuf.ByteString;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
@@ -277,7 +278,7 @@ public final class UndeliveredMessages<M> {
   private void removeFirst(String from) {
     Held<M> first = queue(from).remove();
     store.delete(key(first.place()));
-    notes.remove(first.arrival());
+    notes.remove(first.arrival().noteKey());
     blocked.remove(from);
     if (queue(from).isEmpty()) {
       queues.remove(from);
@@ -299,11 +300,25 @@ public final class UndeliveredMessages<M> {
 
   /** Decodes the message anew, because the application may have changed the earlier object. */
   private ArrivedMessage<M> decoded(ArrivedMessage<M> arrival) {
-    ArrivedMessage<M> copy =
-        ArrivedMessage.decode(
-            arrival.from(), arrival.entry(), List.of(), arrival.bytes(), context.codec());
-    copy.inFlight().addAll(arrival.inFlight());
-    return copy;
+    return decode(arrival.from(), arrival.entry(), List.of(), arrival.bytes(), arrival.inFlight());
+  }
+
+  /** Decodes a message, unless that has stopped or hung an earlier process. */
+  public ArrivedMessage<M> decode(
+      String from,
+      long entry,
+      List<SnapshotId> carried,
+      ByteString bytes,
+      List<SnapshotId> inFlight) {
+    ArrivedMessage<M> raw =
+        new ArrivedMessage<>(from, entry, carried, bytes, null, new ArrayList<>(inFlight));
+    if (notes.reason(raw) != null) {
+      return raw;
+    }
+    context.progress().begin(raw);
+    ArrivedMessage<M> decoded = raw.decoded(context.codec());
+    context.progress().begin(null);
+    return decoded;
   }
 
   /** Delivers a message that is blocked. */

@@ -91,7 +91,7 @@ public final class Handshakes implements Opening {
       peer.link().requireGreeting(now);
       if (dialAt(peer) <= now) {
         peer.link().dialling();
-        transport.dial(peer.name(), Session.dialer(mailbox, peer.name(), false));
+        transport.dial(peer.name(), Session.dialer(mailbox, peer.name(), false, false));
       }
     }
   }

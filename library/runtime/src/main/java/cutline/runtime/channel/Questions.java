@@ -65,7 +65,9 @@ public final class Questions implements Opening {
       witness.link().requireGreeting(now);
       if (askAt(witness) <= now) {
         witness.dialling(() -> transport.addresses(witness.name()));
-        transport.dial(witness.name(), Session.dialer(mailbox, witness.name(), true));
+        transport.dial(
+            witness.name(),
+            Session.dialer(mailbox, witness.name(), true, witness.isCountingMisses()));
       }
     }
   }

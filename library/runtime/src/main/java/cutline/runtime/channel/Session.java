@@ -62,8 +62,14 @@ public final class Session implements Transport.Receiver {
     return isQuestion;
   }
 
-  static Transport.Dialer dialer(Mailbox mailbox, String peer, boolean isQuestion) {
+  static Transport.Dialer dialer(
+      Mailbox mailbox, String peer, boolean isQuestion, boolean isPatient) {
     return new Transport.Dialer() {
+      @Override
+      public boolean isPatient() {
+        return isPatient;
+      }
+
       @Override
       public boolean isQuestion() {
         return isQuestion;
@@ -164,7 +170,12 @@ public final class Session implements Transport.Receiver {
   }
 
   public void greet(Hello hello) {
-    Hello.Builder whole = hello.toBuilder().setPulse(mailbox.pulses().isOn());
+    Hello.Builder whole = hello.toBuilder();
+    if (mailbox.pulses().isOn()) {
+      whole.setPulse(true);
+    } else {
+      whole.clearClaimed(); // Only the library's nodes have successors that stand by.
+    }
     connection.send(List.of(Frame.newBuilder().setHello(whole).build().toByteArray()));
     hasSaidHello = true;
   }

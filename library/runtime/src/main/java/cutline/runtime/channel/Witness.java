@@ -88,6 +88,11 @@ final class Witness {
     this.addresses = addresses;
   }
 
+  /** Returns whether the peer has been absent at some of its addresses, but not yet at all. */
+  boolean isCountingMisses() {
+    return misses > 0 && misses < addresses.getAsInt();
+  }
+
   /** A dial fails only if it has reached none of the peer's addresses. */
   void unreachable(long now) {
     misses = addresses.getAsInt();

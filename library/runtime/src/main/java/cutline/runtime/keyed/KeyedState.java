@@ -5,6 +5,7 @@ import static cutline.runtime.Invariant.check;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import cutline.core.SnapshotId;
+import cutline.runtime.DueTime;
 import cutline.runtime.Store;
 import cutline.runtime.StoreKey;
 import cutline.runtime.channel.BufferedStore;
@@ -94,6 +95,13 @@ public final class KeyedState {
 
   public TimerQueue timers() {
     return timers;
+  }
+
+  /** Returns the timer with this key; {@code null} if there is none. */
+  public TimerQueue.@Nullable Timer timer(String key) {
+    String entry = DueTime.MAP + " " + key;
+    byte[] due = entries.get(entry);
+    return due == null ? null : new TimerQueue.Timer(DueTime.decode(due).nanos(), entry);
   }
 
   /**

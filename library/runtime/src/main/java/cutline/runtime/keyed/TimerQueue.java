@@ -4,11 +4,14 @@ import cutline.runtime.DueTime;
 import cutline.runtime.StoreKey;
 import cutline.runtime.Trigger;
 import cutline.runtime.Untrusted;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -22,19 +25,13 @@ public final class TimerQueue {
   /** {@code entry} is the timer's key in {@link KeyedState}. */
   public record Timer(long due, String entry) implements Trigger {
 
-    /** Reverses {@link #noteKey}. */
-    public static Timer ofNote(String noteKey) {
-      String[] parts = StoreKey.TIMER_NOTE.rest(noteKey).split(" ", 2);
-      return new Timer(Long.parseLong(parts[0]), DueTime.MAP + " " + parts[1]);
-    }
-
     public String key() {
       return entry.substring(DueTime.MAP.length() + 1);
     }
 
     @Override
     public String noteKey() {
-      return StoreKey.TIMER_NOTE.key(due + " " + key());
+      return StoreKey.TIMER_NOTE.key(key());
     }
 
     @Override
@@ -54,6 +51,9 @@ public final class TimerQueue {
   /** When each of the {@link #failed} timers last failed, in the engine's time; earliest first. */
   private final SequencedMap<Timer, Long> failures = new LinkedHashMap<>();
 
+  /** The blocked timers, by entry. One stays blocked if it is set to another time. */
+  private final Map<String, Timer> blocked = new TreeMap<>();
+
   /** Called for each change of any entry. A value is {@code null} if the entry doesn't exist. */
   void changed(String entry, byte @Nullable [] old, byte @Nullable [] value) {
     if (!DueTime.isTimer(entry)) {
@@ -62,8 +62,13 @@ public final class TimerQueue {
     if (old != null) {
       remove(new Timer(DueTime.decode(old).nanos(), entry));
     }
+    boolean wasBlocked = blocked.remove(entry) != null;
     if (value != null) {
-      waiting.add(new Timer(DueTime.decode(value).nanos(), entry));
+      Timer timer = new Timer(DueTime.decode(value).nanos(), entry);
+      waiting.add(timer);
+      if (wasBlocked) {
+        block(timer);
+      }
     }
   }
 
@@ -100,26 +105,27 @@ public final class TimerQueue {
     failures.putLast(timer, now);
   }
 
-  /** Sets a timer apart, if it exists, until it changes, is unblocked or is restored. */
+  /** Sets a timer apart until it is unblocked, canceled or restored. */
   public void block(Timer timer) {
-    if (waiting.remove(timer)) {
-      failed.add(timer);
-    }
+    waiting.remove(timer);
+    failed.add(timer);
+    blocked.put(timer.entry(), timer);
   }
 
-  public boolean isBlocked(Timer timer) {
-    return failed.contains(timer) && !failures.containsKey(timer);
+  public Collection<Timer> blocked() {
+    return Collections.unmodifiableCollection(blocked.values());
   }
 
   public void unblock(Timer timer) {
-    if (failed.remove(timer)) {
-      waiting.add(timer);
-    }
+    blocked.remove(timer.entry());
+    failed.remove(timer);
+    waiting.add(timer);
   }
 
   void forgetFailures() {
     waiting.addAll(failed);
     failed.clear();
     failures.clear();
+    blocked.clear();
   }
 }

@@ -30,6 +30,7 @@ public final class NodeDriver implements AutoCloseable {
   private final AtomicBoolean turnDue = new AtomicBoolean();
   private final CompletableFuture<@Nullable Void> finished = new CompletableFuture<>();
   private volatile boolean stopped;
+  private boolean isFinishing;
   private @Nullable Future<?> timer;
   private long timerAt;
 
@@ -84,9 +85,18 @@ public final class NodeDriver implements AutoCloseable {
       planNextTurn();
     } catch (Throwable e) {
       if (!engine.isHalted()) {
-        LOG.log(System.Logger.Level.ERROR, "a bug in Cutline or in the application", e);
-        engine.crash(e);
+        crash(e);
       }
+    }
+  }
+
+  /** Even logging can fail if the heap is full, and another step would commit half a call. */
+  private void crash(Throwable bug) {
+    stopped = true;
+    try {
+      LOG.log(System.Logger.Level.ERROR, "a bug in Cutline or in the application", bug);
+    } finally {
+      engine.crash(bug);
     }
   }
 
@@ -112,7 +122,8 @@ public final class NodeDriver implements AutoCloseable {
 
   /** Stops running the engine. Returns a future that completes once the current step has ended. */
   public synchronized CompletableFuture<@Nullable Void> stop() {
-    if (!stopped) {
+    if (!isFinishing) {
+      isFinishing = true;
       stopped = true;
       try {
         executor.execute(this::finish);

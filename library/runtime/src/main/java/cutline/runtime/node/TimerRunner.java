@@ -13,7 +13,6 @@ import cutline.runtime.keyed.TimerQueue;
 import cutline.runtime.keyed.TimerQueue.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -42,7 +41,6 @@ final class TimerRunner<M> {
   private final KeyedState keyed;
   private final TimerQueue queue;
   private final Notes notes;
-  private final List<Timer> blocked = new ArrayList<>();
 
   private boolean hasWaitedForCommit;
   private int failedRetries;
@@ -60,44 +58,43 @@ final class TimerRunner<M> {
 
   void load() throws Store.StoreException {
     notes.load();
-    notes.keys().forEach(key -> blocked.add(Timer.ofNote(key)));
-    blocked.forEach(queue::block);
-    deleteOldNotes();
-    for (Timer timer : blocked) {
-      context.warn(
-          new Warning(
-              Warning.Kind.BLOCKED,
-              "%s blocks %s until you retry or cancel it, because %s"
-                  .formatted(context.name(), timer.description(), notes.reason(timer))));
+    for (String note : notes.keys()) {
+      Timer timer = keyed.timer(StoreKey.TIMER_NOTE.rest(note));
+      if (timer != null) {
+        queue.block(timer);
+        context.warn(
+            new Warning(
+                Warning.Kind.BLOCKED,
+                "%s blocks %s until you retry or cancel it, because %s"
+                    .formatted(context.name(), timer.description(), notes.reason(timer))));
+      }
     }
   }
 
-  /** Deletes the notes of the timers that have been retried, moved or canceled. */
+  /** Deletes the notes of the timers that have been retried or canceled. */
   void deleteOldNotes() {
-    for (Iterator<Timer> all = blocked.iterator(); all.hasNext(); ) {
-      Timer timer = all.next();
-      if (!queue.isBlocked(timer)) {
-        notes.remove(timer);
-        all.remove();
-      }
+    if (notes.keys().size() > queue.blocked().size()) {
+      List<String> old = new ArrayList<>(notes.keys());
+      queue.blocked().forEach(timer -> old.remove(timer.noteKey()));
+      old.forEach(notes::remove);
     }
   }
 
   /** Returns the keys of the blocked timers, each with the reason. */
   SortedMap<String, String> blocked() {
-    deleteOldNotes();
     SortedMap<String, String> reasons = new TreeMap<>();
-    blocked.forEach(timer -> reasons.put(timer.key(), String.valueOf(notes.reason(timer))));
+    queue.blocked().forEach(timer -> reasons.put(timer.key(), String.valueOf(notes.reason(timer))));
     return reasons;
   }
 
   void retry(String key) {
-    if (!blocked().containsKey(key)) {
+    Timer timer = keyed.timer(key);
+    if (timer == null || !queue.blocked().contains(timer)) {
       throw new EngineRefusedException(
           EngineRefusedException.Kind.NOT_FOUND,
           "no timer with the key '%s' is blocked".formatted(key));
     }
-    blocked.stream().filter(timer -> timer.key().equals(key)).forEach(queue::unblock);
+    queue.unblock(timer);
   }
 
   /**

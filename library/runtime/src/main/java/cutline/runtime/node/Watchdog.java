@@ -104,8 +104,8 @@ public final class Watchdog implements AutoCloseable {
       }
     } catch (Store.StoreException e) {
       stop.accept(name + " stops: " + e.getMessage());
-    } catch (OutOfMemoryError e) {
-      // It may pass, and an uncaught error would end the pulse for good.
+    } catch (RuntimeException | OutOfMemoryError e) {
+      // The log or the heap has failed. The next look tries again, so that the pulse doesn't end.
     }
   }
 
@@ -118,17 +118,19 @@ public final class Watchdog implements AutoCloseable {
       silenced = null;
       log.log(Level.INFO, name + " no longer hangs");
     }
-    if (hung != null) {
-      if (sameLooks % LOOKS_PER_OWNER_CHECK == 0 && engine != null) {
-        store.checkOwner();
-      }
-    } else if (activity != null
-        && LOOK_INTERVAL.multipliedBy(sameLooks).compareTo(hangTimeout) >= 0) {
+    if (activity == null) {
+      return;
+    }
+    if (hung == null && LOOK_INTERVAL.multipliedBy(sameLooks).compareTo(hangTimeout) >= 0) {
       hung = activity;
       reportHang(activity);
+    }
+    if (hung != null && silenced == null) {
       note(activity, "it has hung an earlier process");
       silenced = activity;
       sameLooks = 0;
+    } else if (silenced != null && sameLooks % LOOKS_PER_OWNER_CHECK == 0 && engine != null) {
+      store.checkOwner();
     }
   }
 

@@ -113,8 +113,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   public void messageArrived(Peer peer, Entry entry, List<SnapshotId> ids) {
     List<SnapshotId> carried = withoutPast(ids);
     ArrivedMessage<M> arrival =
-        ArrivedMessage.decode(
-            peer.name(), entry.getNumber(), carried, entry.getMessage(), context.codec());
+        undelivered.decode(peer.name(), entry.getNumber(), carried, entry.getMessage(), List.of());
     int waiting = undelivered.count(peer.name());
     carried.forEach(this::declineIfOverloaded);
     events.startReceipt(arrival);
