@@ -9,7 +9,9 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints results to standard output, as text or JSON, and progress to standard error. */
 final class BackupOutput {
@@ -26,7 +28,13 @@ final class BackupOutput {
 
   void print(String heading, Manifest manifest) {
     if (json) {
-      spec.commandLine().getOut().println(manifest.json());
+      JsonNode shown = JsonMapper.shared().readTree(manifest.json());
+      for (JsonNode database : shown.path("databases")) {
+        if (database.path("dump") instanceof ObjectNode dump) {
+          dump.remove("roles"); // Their settings may be secrets.
+        }
+      }
+      spec.commandLine().getOut().println(shown);
     } else {
       line(heading);
       manifest.coverage().forEach(each -> line("  " + each));

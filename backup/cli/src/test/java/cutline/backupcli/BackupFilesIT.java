@@ -45,6 +45,23 @@ class BackupFilesIT {
 
   @Test
   @Tag("long")
+  void jsonLeavesOutTheRolesBecauseTheirSettingsMayBeSecrets() throws Exception {
+    write(
+        "1",
+        """
+        {'schema':'cutline.backup/2','id':'20260101T000000.000Z','status':'COMPLETE','durationMicros':1,
+        'databases':{'roles':{'origin':'db','version':15,'dump':{'roles':{'app':['ALTER ROLE app SET a.b TO secret']},
+        'unsavedLogins':[],'firstSuperuser':'a','encoding':'UTF8','locale':'','excluded':{'schemas':[],'tables':[]}}}},
+        'topics':{},'excluded':[],'files':{'roles.dump':''},'inFlight':0}
+        """);
+    assertThat(Result.of("list", "" + directory, "--json").out())
+        .contains("\"firstSuperuser\":\"a\"")
+        .doesNotContain("secret")
+        .hasLineCount(1);
+  }
+
+  @Test
+  @Tag("long")
   void theExitCodeSaysWhetherABackupCanBeRestored() throws Exception {
     String backup = write("1");
     Result refused = Result.of("verify", backup);

@@ -56,7 +56,7 @@ class ServicesDemoIT {
           demo.inputReader(UTF_8).lines().map(JsonMapper.shared()::readTree).toList();
       assertThat(lines)
           .extracting(line -> line.get("schema").asString())
-          .containsExactly("cutline.backup/2", "cutline.backup/2", "cutline.backup-demo/1");
+          .containsExactly("cutline.backup/3", "cutline.backup/3", "cutline.backup-demo/1");
       JsonNode restored = lines.getLast();
       assertThat(restored.get("backup")).isEqualTo(lines.get(1).get("id"));
       assertThat(restored.get("total").asLong()).isEqualTo(2_000_000);

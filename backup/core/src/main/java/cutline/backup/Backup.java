@@ -277,10 +277,11 @@ public record Backup(Path directory) {
   private Manifest parse(String text) throws BackupException {
     try {
       String schema = JsonMapper.shared().readTree(text).path("schema").asString("");
-      if (schema.matches("cutline\\.backup/\\d{1,9}") && !schema.equals(Manifest.SCHEMA)) {
+      List<String> known = List.of(Manifest.PREVIOUS_SCHEMA, Manifest.SCHEMA);
+      if (schema.matches("cutline\\.backup/\\d{1,9}") && !known.contains(schema)) {
         throw BackupException.refused(
             "%s has the format %s, but this version of Cutline reads only %s. That is no sign of damage: use the version that took the backup, or see docs/backup/standard-tools.md"
-                .formatted(directory, schema, Manifest.SCHEMA));
+                .formatted(directory, schema, String.join(" and ", known)));
       }
       Manifest manifest = JsonMapper.shared().readValue(text, Manifest.class);
       if (manifest != null) {

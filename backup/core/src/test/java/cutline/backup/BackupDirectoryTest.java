@@ -94,7 +94,7 @@ class BackupDirectoryTest {
       delimiter = '|',
       textBlock =
           """
-          backup/2  | other/2
+          backup/3  | other/3
           orders    | ../orders
           0/1       | 0/1; rm
           "recovery"| "other"
@@ -195,7 +195,7 @@ class BackupDirectoryTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"cutline.backup/1", "cutline.backup/3"})
+  @ValueSource(strings = {"cutline.backup/1", "cutline.backup/4"})
   void namesBothVersionsOfAnotherFormat(String schema) throws Exception {
     Backup backup = change(write(1, "db"), Manifest.SCHEMA, schema);
     assertThatThrownBy(() -> backup.verify(Trust.SIGNED))

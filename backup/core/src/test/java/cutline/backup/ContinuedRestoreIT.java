@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A run that continues a restore keeps a database only if its rows are still the backup's. */
+/** A restore keeps a database, and succeeds, only if its rows are still the backup's. */
 @Tag("long")
 class ContinuedRestoreIT {
 
@@ -20,6 +23,37 @@ class ContinuedRestoreIT {
   @BeforeEach
   void start() throws Exception {
     servers = new TwoServers();
+  }
+
+  @Test
+  void aWriteDuringTheFirstRunMakesItFail() throws Exception {
+    servers.inSource(OWNER, "CREATE TABLE outbox AS SELECT 1 AS id");
+    Backup backup = servers.take();
+    Configuration target = Configuration.parse(servers.json(servers.target.url("shop", SUPERUSER)));
+    FutureTask<?> service = new FutureTask<>(() -> servers.inTarget(OWNER, "DELETE FROM outbox"));
+    Consumer<String> progress =
+        sentence -> {
+          if (sentence.startsWith("Restored and analyzed")) {
+            service.run();
+          }
+        };
+    List<String> reasons = TwoServers.reasons(() -> backup.restore(target, Trust.SIGNED, progress));
+    assertThat(reasons).singleElement().asString().contains("differs", "table public.outbox");
+    assertThat(servers.refusals(backup, SUPERUSER)).isEqualTo(reasons);
+  }
+
+  @Test
+  void theLoadItselfFiresNoEventTrigger() throws Exception {
+    servers.inSource(
+        SUPERUSER,
+        """
+        CREATE TABLE audit (tag text); CREATE MATERIALIZED VIEW one AS SELECT 1;
+        CREATE FUNCTION note() RETURNS event_trigger LANGUAGE plpgsql
+          AS 'BEGIN INSERT INTO public.audit VALUES (tg_tag); END';
+        CREATE EVENT TRIGGER note ON ddl_command_end EXECUTE FUNCTION note()
+        """);
+    assertThat(servers.restore(servers.take(), SUPERUSER)).isEmpty();
+    servers.assertSame();
   }
 
   @Test

@@ -96,7 +96,8 @@ class DifficultSourceIT {
 
     servers.createTarget("OWNER app");
     String advice = servers.restore(backup, OWNER).getFirst().replaceFirst(".* run psql ", "");
-    TwoServers.tool(servers.source, "postgres", BACKUP).run("psql", advice.split(" ", -1));
+    TwoServers.tool(servers.source, "postgres", BACKUP)
+        .run("psql", advice.replace("'", "").split(" ", -1));
     servers.assertSame();
 
     try (Session longJob = Fixture.session(servers.source.url("shop", OWNER))) {

@@ -76,6 +76,49 @@ class DumpRestoreIT {
   }
 
   @Test
+  void theSummaryNamesSettingsWithoutTheirValues() throws Exception {
+    servers.inSource(
+        SUPERUSER,
+        """
+        ALTER ROLE app SET pgrst.jwt = 'secret'; ALTER DATABASE shop SET shop.key = 'secret';
+        CREATE ROLE clerk IN ROLE app; ALTER ROLE clerk SET clerk.key = 'secret'
+        """);
+    servers.target.execute("GRANT app TO master");
+    assertThat(servers.restore(servers.take(), TwoServers.MASTER))
+        .asString()
+        .contains("pgrst.jwt", "shop.key", "clerk.key")
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void aFailedCommandIsQuotedWithoutItsPassword() throws Exception {
+    servers.inSource(
+        SUPERUSER,
+        """
+        CREATE FOREIGN DATA WRAPPER wrapper; CREATE SERVER remote FOREIGN DATA WRAPPER wrapper;
+        CREATE USER MAPPING FOR app SERVER remote OPTIONS (password 'secret')
+        """);
+    Configuration source = Fixture.configuration(servers.source.url("shop", SUPERUSER));
+    Backup backup = Backup.take(source, servers.directory, BackupMethod.DUMP, _ -> {});
+    servers.createTarget("OWNER app");
+    assertThat(servers.acceptFailedLoad(backup, OWNER))
+        .contains("CREATE USER MAPPING")
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void aDatabasesNameIsNeverReadAsConnectionSettings() throws Exception {
+    servers.source.execute("ALTER DATABASE shop RENAME TO \"a=b c'\\\"");
+    servers.name = "a=b%20c%27%5C";
+    Configuration source = Fixture.configuration(servers.source.url(servers.name, "backup"));
+    Fixture.sql(servers.source.url(servers.name, OWNER), "CREATE TABLE sale AS SELECT 1 AS id");
+    Backup backup = Backup.take(source, servers.directory, BackupMethod.DUMP, _ -> {});
+    servers.loadByHand(backup, SUPERUSER, "With a single login");
+    servers.restore(backup, SUPERUSER);
+    assertThat(servers.inTarget(SUPERUSER, "TABLE sale")).containsExactly("1");
+  }
+
+  @Test
   void anExistingRoleGainsNothing() throws Exception {
     servers.source.execute("ALTER ROLE app CREATEDB; GRANT pg_monitor TO app");
     assertThat(servers.restore(servers.take(), SUPERUSER))

@@ -10,7 +10,6 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,7 +31,7 @@ class FrozenBackupIT {
     server = new PostgresCluster("fsync = off");
   }
 
-  /** The release 133a6700 took the second backup, from a restored copy of the first. */
+  /** The second backup has the same content in the previous format, from the release 133a6700. */
   @ParameterizedTest
   @ValueSource(strings = {"frozen-backup", "frozen-data/133a6700"})
   void cutlineRestoresIt(String backup, @TempDir Path directory) throws Exception {
@@ -49,13 +48,14 @@ class FrozenBackupIT {
     assertThat(Fixture.unread("billing", "orders")).containsExactly("3", "4");
   }
 
-  @Test
-  void standardToolsReadItAsTheDocsSay() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"frozen-backup", "frozen-data/133a6700"})
+  void standardToolsReadItAsTheDocsSay(String backup) throws Exception {
     Prerequisite.program("jq", "jq");
     String script =
         "export PGHOST=127.0.0.1 PGPORT=%d PGUSER=postgres\n".formatted(server.port())
             + Child.commands("standard-tools.md", "# Read a backup");
-    assertThat(Child.shell(script, FROZEN)).endsWith("k3\t3\nk4\t4\n");
+    assertThat(Child.shell(script, FROZEN.resolveSibling(backup))).endsWith("k3\t3\nk4\t4\n");
     assertHasItsRowsAndOwner();
   }
 

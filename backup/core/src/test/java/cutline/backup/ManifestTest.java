@@ -17,7 +17,10 @@ class ManifestTest {
     var roles = Map.of(owner, List.of("CREATE ROLE " + owner));
     var none = new Exclusions(List.of(), List.of());
     return new Manifest.Database(
-        origin, 15, new Manifest.Dump(roles, List.of(otherLogins), "", "", "", null, none), null);
+        origin,
+        15,
+        new Manifest.Dump(roles, List.of(otherLogins), "", "", "", null, null, none),
+        null);
   }
 
   @Test

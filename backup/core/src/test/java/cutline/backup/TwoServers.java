@@ -109,14 +109,15 @@ final class TwoServers implements AutoCloseable {
   /** Loads a dump with the recipe that {@code databases.md} has under a heading. */
   void loadByHand(Backup backup, String role, String heading) throws Exception {
     set("\"accept\": [\"unchecked\"]");
-    assertThat(reasons(() -> restore(backup, role)).getFirst()).contains("ready for you");
+    String advice = reasons(() -> restore(backup, role)).getFirst();
+    assertThat(advice).contains("ready for you");
     String page = Files.readString(Path.of("../../docs/backup/databases.md"));
     String recipe = page.substring(page.indexOf("### " + heading)).split("```(sh)?", -1)[1];
     ProcessBuilder shell = PostgresCluster.program(List.of("sh", "-ec", recipe));
     Path programs = Path.of(tool(target, name, SUPERUSER).path("psql")).resolveSibling("");
     shell.environment().merge("PATH", programs.toString(), (rest, first) -> first + ":" + rest);
     shell.environment().put("dump", backup.directory() + "/shop.dump");
-    shell.environment().put("url", target.url(name, role));
+    shell.environment().put("url", advice.replaceFirst(".*--dbname='(.*?)'.*", "$1"));
     new Child(shell.start()).assertSucceeds();
   }
 

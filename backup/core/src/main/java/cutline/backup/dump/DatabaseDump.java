@@ -6,6 +6,7 @@ import cutline.backup.model.Database;
 import cutline.backup.model.Manifest;
 import cutline.backup.postgres.DatabaseObject;
 import cutline.backup.postgres.Inventory;
+import cutline.backup.postgres.Money;
 import cutline.backup.postgres.PostgresTool;
 import cutline.backup.postgres.Row;
 import cutline.backup.postgres.Scope;
@@ -91,6 +92,7 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
             .withOnlyRoles(DumpedRoles.mentioned(pin, scope));
     atCut.requireUnchanged(currentCatalog()); // Don't start a dump that is bound to be rejected.
     TextRules text = TextRules.read(pin);
+    Integer moneyDecimals = Money.tables(pin).isEmpty() ? null : Money.decimals(pin);
     Row properties = pin.row(PROPERTIES);
     Map<String, List<String>> roles = DumpedRoles.needed(pin, scope);
     List<String> unsavedLogins = DumpedRoles.loginsBeyond(pin, roles.keySet());
@@ -98,7 +100,8 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
     scope.describeExcluded(database).forEach(leftOut);
     pin.texts(HIDDEN_CREDENTIALS).forEach(name -> leftOut.accept(name + " in " + database.name()));
 
-    PgDump program = new PgDump(new PostgresTool(database, pin.version()), text.encoding());
+    PgDump program =
+        new PgDump(new PostgresTool(Money.pinned(database), pin.version()), text.encoding());
     boolean isSmall = Long.parseLong(properties.text("bytes")) < MIN_PARALLEL_BYTES;
     // A parallel dump fails as soon as it reaches a table that a statement is waiting for.
     int jobs = isSmall || watch.isPatient() ? 1 : maxJobs;
@@ -123,6 +126,7 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
         properties.text("first_superuser"),
         text.encoding(),
         text.locale(),
+        moneyDecimals,
         properties.findText("comment").orElse(null),
         locks.excluded());
   }

@@ -93,7 +93,9 @@ public final class DumpedRoles {
             .run(
                 "pg_dumpall",
                 PostgresTool.CONNECT,
-                "--database=" + database.dbname(),
+                // A name with an equals sign would be read as connection settings.
+                "--database=dbname='%s'"
+                    .formatted(database.dbname().replaceAll("['\\\\]", "\\\\$0")),
                 "--roles-only",
                 "--no-role-passwords");
     Map<String, List<String>> roles = new TreeMap<>();

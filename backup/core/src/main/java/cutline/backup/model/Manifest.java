@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * What a backup covers. This is the content of {@code manifest.json}.
  *
- * @param schema always {@code cutline.backup/2}
+ * @param schema {@link #SCHEMA} or, in an old backup, {@link #PREVIOUS_SCHEMA}
  * @param id the time of the cut in UTC, as in {@code 20270131T020000.123Z}
  * @param status always {@code COMPLETE}, because a failed backup leaves no manifest
  * @param durationMicros how long the backup took
@@ -50,7 +50,10 @@ public record Manifest(
     Map<String, String> files) {
 
   /** The name and version of the format. */
-  public static final String SCHEMA = "cutline.backup/2";
+  public static final String SCHEMA = "cutline.backup/3";
+
+  /** The format whose dumps have {@code money} as the old server's locale wrote it. */
+  public static final String PREVIOUS_SCHEMA = "cutline.backup/2";
 
   /** The name of the manifest's own file. */
   public static final String FILE = "manifest.json";
@@ -81,7 +84,8 @@ public record Manifest(
         expected.add(dumpFile(name));
       }
     });
-    require(SCHEMA.equals(schema) && !databases.isEmpty() && files.keySet().equals(expected));
+    require(SCHEMA.equals(schema) || PREVIOUS_SCHEMA.equals(schema));
+    require(!databases.isEmpty() && files.keySet().equals(expected));
   }
 
   /**
@@ -114,6 +118,8 @@ public record Manifest(
    * @param firstSuperuser the role that created the server; restored only if it owns something
    * @param encoding as in {@code UTF8}
    * @param locale the options of {@code CREATE DATABASE} that choose the database's locale
+   * @param moneyDecimals the decimals of its currency; {@code null} if no table stores {@code
+   *     money}, and in the {@link #PREVIOUS_SCHEMA}
    * @param comment the database's comment; {@code null} if it has none
    * @param excluded what the dump leaves out
    */
@@ -123,6 +129,7 @@ public record Manifest(
       String firstSuperuser,
       String encoding,
       String locale,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer moneyDecimals,
       @Nullable String comment,
       Exclusions excluded) {
     /** Rejects missing parts. */

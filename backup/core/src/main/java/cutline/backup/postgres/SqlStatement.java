@@ -86,6 +86,29 @@ public record SqlStatement(List<String> tokens) {
     return has(keyword) ? new SqlStatement(tokens.subList(0, indexOf(keyword))) : this;
   }
 
+  /**
+   * Replaces a setting's value, which may be a secret, with dots. Those are invalid SQL, so that
+   * nobody sets them by accident.
+   */
+  public String withoutValue() {
+    return isSetting() ? before("TO") + " TO ..." : toString();
+  }
+
+  /** Returns words that continue "database x ...", and don't show a setting's value. */
+  public String rejection(String reason) {
+    List<String> values =
+        isSetting() ? tokens.subList(indexOf("TO") + 1, tokens.size()) : List.of();
+    for (String value : values) {
+      String text = value.replaceAll("^E?'|'$", "").replaceAll("(['\\\\])\\1", "$1");
+      reason = reason.replace('"' + text + '"', "...");
+    }
+    return "rejects %s (%s)".formatted(withoutValue(), reason);
+  }
+
+  private boolean isSetting() {
+    return startsWith("ALTER") && has("SET") && has("TO");
+  }
+
   /** Drops a sequence of tokens, which must be there. */
   public SqlStatement without(String... sequence) {
     List<String> rest = new ArrayList<>(tokens);

@@ -119,7 +119,16 @@ record Contents(List<Entry> entries) {
     Contents first =
         withDetails(new HashSet<>(schemas.entries)::contains)
             .filter(entry -> entry.is("SCHEMA") || entry.is("ACL"));
-    return Stream.of(first, without(first)).filter(stage -> !stage.entries.isEmpty()).toList();
+    return List.of(first, without(first));
+  }
+
+  Contents eventTriggers() {
+    return withDetails(entry -> entry.is("EVENT TRIGGER"));
+  }
+
+  /** A view in a schema named DATA has such a label, too, but creates an object. */
+  Contents refreshes() {
+    return filter(entry -> !entry.creates() && entry.is("MATERIALIZED VIEW DATA"));
   }
 
   boolean hasLargeObjects() {

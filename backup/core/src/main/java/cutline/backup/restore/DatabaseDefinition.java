@@ -2,6 +2,7 @@ package cutline.backup.restore;
 
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
+import cutline.backup.postgres.Money;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 import cutline.backup.postgres.SqlStatement;
@@ -54,6 +55,19 @@ record DatabaseDefinition(String name, String creation, List<String> properties)
     return new DatabaseDefinition(name, statements.removeFirst(), statements);
   }
 
+  /** Returns the decimals that its currency will have on this server. This only reads. */
+  int moneyDecimals(Session server) throws BackupException {
+    try (Transaction transaction = new Transaction(server)) {
+      for (String sql : properties) {
+        List<String> tokens = SqlStatement.parse(sql).tokens();
+        if (sql.startsWith("ALTER DATABASE ") && tokens.get(4).matches("\"?lc_monetary\"?")) {
+          var _ = transaction.attempt("SET LOCAL lc_monetary TO " + tokens.getLast());
+        }
+      }
+      return Money.decimals(server);
+    }
+  }
+
   /**
    * Creates the database so that only its owner can connect. A dump restores the ACLs last, and
    * until then any visitor could call any function.
@@ -61,7 +75,7 @@ record DatabaseDefinition(String name, String creation, List<String> properties)
   void createUnfinished(Session server) throws BackupException {
     server.execute(creation + " ALLOW_CONNECTIONS false");
     try (Transaction transaction = new Transaction(server)) {
-      applyBeforeLoad(transaction);
+      var _ = apply(transaction, false); // finish() reports what is rejected.
       String grantees = String.join(", ", server.texts(GRANTEES.formatted(Sql.literal(name))));
       server.execute(
           "REVOKE CONNECT ON DATABASE %1$s FROM %2$s CASCADE; ALTER DATABASE %1$s ALLOW_CONNECTIONS true"
@@ -75,14 +89,14 @@ record DatabaseDefinition(String name, String creation, List<String> properties)
   void prepare(Session session) throws BackupException {
     if (!session.is(IS_UNFINISHED)) {
       try (Transaction transaction = new Transaction(session)) {
-        applyBeforeLoad(transaction);
+        var _ = apply(transaction, false); // finish() reports what is rejected.
         transaction.commit();
       }
     }
   }
 
   /**
-   * Restores all properties, which lets other roles into an unfinished database.
+   * Restores all properties but the connection limit, and opens an unfinished database to others.
    *
    * @return the statements that the server has rejected, in words that continue "database x ..."
    */
@@ -92,24 +106,32 @@ record DatabaseDefinition(String name, String creation, List<String> properties)
         session.execute("GRANT CONNECT ON DATABASE %s TO PUBLIC".formatted(Sql.identifier(name)));
         session.execute(comment(name, "NULL"));
       }
-      List<String> rejected = new ArrayList<>();
-      for (String sql : properties) {
-        transaction
-            .attempt(sql)
-            .ifPresent(why -> rejected.add("rejects %s (%s)".formatted(sql, why)));
-      }
+      List<String> rejected = apply(transaction, false);
       transaction.commit();
       return rejected;
     }
   }
 
-  /** A connection limit could lock the load out. {@link #finish} reports what is rejected. */
-  private void applyBeforeLoad(Transaction transaction) throws BackupException {
+  /** Restores the connection limit, and returns what is rejected, as {@link #finish} does. */
+  List<String> limitConnections(Session session) throws BackupException {
+    try (Transaction transaction = new Transaction(session)) {
+      List<String> rejected = apply(transaction, true);
+      transaction.commit();
+      return rejected;
+    }
+  }
+
+  /** Applies either the connection limit, which could lock the restore out, or everything else. */
+  private List<String> apply(Transaction transaction, boolean isLimit) throws BackupException {
+    List<String> rejected = new ArrayList<>();
     for (String sql : properties) {
-      if (!sql.matches("(?s)ALTER DATABASE .* CONNECTION LIMIT = \\d+[;\\s]*")) {
-        var _ = transaction.attempt(sql);
+      if (sql.matches("(?s)ALTER DATABASE .* CONNECTION LIMIT = \\d+[;\\s]*") == isLimit) {
+        transaction
+            .attempt(sql)
+            .ifPresent(why -> rejected.add(SqlStatement.parse(sql).rejection(why)));
       }
     }
+    return rejected;
   }
 
   private static String comment(String name, String literal) {

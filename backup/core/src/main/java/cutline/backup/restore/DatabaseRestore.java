@@ -193,24 +193,42 @@ final class DatabaseRestore implements AutoCloseable {
   }
 
   private void checkDatabase() throws BackupException, IOException, InterruptedException {
+    if (dump != null) {
+      dump.check();
+    }
+    if (isLoaded()) {
+      refuseChanges();
+    }
+  }
+
+  /**
+   * Throws if something has written to the database. Call this once everything is restored: from
+   * then on, a write is the application's own progress.
+   */
+  void requireUnchanged() throws BackupException, IOException, InterruptedException {
+    refuseChanges();
+    BackupException.throwAll(findings.obstacles());
+  }
+
+  private void refuseChanges() throws BackupException, IOException, InterruptedException {
     if (dump == null) {
       RecoveryCheck.run(
           server,
           requireNonNull(saved.recovery()),
           ConnectorTables.of(job.manifest(), database),
           findings);
-    } else {
-      dump.check();
-      refuseChanges(dump.changedTables());
+      return;
     }
-  }
-
-  private void refuseChanges(List<String> tables) {
-    if (!tables.isEmpty()) {
-      findings.refuse(
-          "differs from the backup in %s, so the application seems to have run since it was loaded. %s. Only if this happens again after starting over, although nothing else has written, %s to keep it"
-              .formatted(Words.some(tables), howToStartOver(), Risk.UNCHECKED.advice()));
+    List<String> tables = dump.changedTables();
+    if (tables.isEmpty()) {
+      return;
     }
+    findings.refuse(
+        dump.mayBeMisreadMoney(String.join(", ", tables))
+            ? "differs from the backup in %s, so its money may have been misread: %s. %s"
+                .formatted(Words.some(tables), DumpRestore.SET_MONEY, howToStartOver())
+            : "differs from the backup in %s, so a service or a job seems to have run since it was loaded. %s. Only if this happens again after starting over, although nothing else has written, %s to keep it"
+                .formatted(Words.some(tables), howToStartOver(), Risk.UNCHECKED.advice()));
   }
 
   String server() throws BackupException {
@@ -252,20 +270,15 @@ final class DatabaseRestore implements AutoCloseable {
 
   /** Call this once the whole restore has succeeded. */
   void finish() throws BackupException {
-    if (isConnectedToTarget()) { // The restored connection limit may allow no other session.
-      finish(server);
-    } else {
-      try (Session session = Session.open(database)) {
-        server.execute("SELECT"); // Throws if this run was fenced before the new session existed.
-        finish(session);
+    try (Session session = Session.open(database)) {
+      server.execute("SELECT"); // Throws if this run was fenced before the new session existed.
+      if (dump != null) {
+        dump.limitConnections(session);
       }
+      mark.writeFinished(
+          session,
+          dump == null ? job.target().dumpOptions(database.name()).exclude() : dump.excluded());
     }
-  }
-
-  private void finish(Session session) throws BackupException {
-    mark.writeFinished(
-        session,
-        dump == null ? job.target().dumpOptions(database.name()).exclude() : dump.excluded());
   }
 
   /** Returns the ways in which the database differs from the saved one. */

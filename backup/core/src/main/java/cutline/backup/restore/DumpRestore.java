@@ -13,6 +13,7 @@ import cutline.backup.model.DumpOptions.Risk;
 import cutline.backup.model.Exclusions;
 import cutline.backup.model.Manifest;
 import cutline.backup.postgres.Inventory;
+import cutline.backup.postgres.Money;
 import cutline.backup.postgres.PostgresTool;
 import cutline.backup.postgres.Scope;
 import cutline.backup.postgres.Session;
@@ -23,6 +24,8 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Restores a dump with {@code pg_restore}. Only a load without errors is marked as loaded. Any
@@ -38,6 +41,10 @@ final class DumpRestore {
     LOADED_BY_HAND
   }
 
+  /** A backup in the previous format has its old server's way of writing money, but not which. */
+  static final String SET_MONEY =
+      "set lc_monetary as on the old server, which this backup doesn't record";
+
   private final RestoreJob job;
   private final Session server;
   private final Database target;
@@ -46,6 +53,7 @@ final class DumpRestore {
   private final Exclusions excluded;
   private final DumpDirectory dump;
   private final Inventory inventory;
+  private final boolean isMoneyPinned;
   private final PgRestore pgRestore;
   private final Selection selection;
   private final DatabaseDefinition definition;
@@ -64,7 +72,9 @@ final class DumpRestore {
     excluded = saved.excluded().and(job.target().dumpOptions(target.name()).exclude());
     dump = new DumpDirectory(job.backup().file(Manifest.dumpFile(target.name())));
     inventory = dump.inventory();
-    PostgresTool tool = new PostgresTool(target, server.version());
+    isMoneyPinned = !job.manifest().schema().equals(Manifest.PREVIOUS_SCHEMA);
+    PostgresTool tool =
+        new PostgresTool(isMoneyPinned ? Money.pinned(target) : target, server.version());
     pgRestore = new PgRestore(tool, dump);
     Contents contents = Contents.read(tool, dump);
     definition =
@@ -104,6 +114,7 @@ final class DumpRestore {
       }
       preflight.checkLocale(saved);
     }
+    preflight.checkCurrency(saved, definition);
     if (isLoaded() && !RestoreMark.canBeWritten(server, excluded)) {
       findings.refuse(
           "has no table that the restoring role owns, so it can't be marked as restored: restore with the role that loaded it");
@@ -115,23 +126,21 @@ final class DumpRestore {
   }
 
   /**
-   * Returns the tables that have changed since an earlier run loaded them. A mark says only that
-   * the database was loaded. If a service has written to it since, it no longer fits the other
-   * databases and the topics. This only reads.
+   * Returns the tables that have changed since they were loaded. If a service has written to the
+   * database, it no longer fits the other databases and the topics. This only reads.
    */
   List<String> changedTables() throws BackupException, IOException, InterruptedException {
-    if (state != State.MARKED) {
-      return List.of();
-    }
     if (findings.accepts(Risk.UNCHECKED)) {
-      findings.note(
-          "was loaded by an earlier run, and its rows weren't compared with the backup's");
+      if (state == State.MARKED) {
+        findings.note(
+            "was loaded by an earlier run, and its rows weren't compared with the backup's");
+      }
       return List.of();
     }
-    say("Comparing %s, which was already loaded, with the backup ...".formatted(target));
+    say("Comparing %s with the backup ...".formatted(target));
     PgDump pgDump = new PgDump(pgRestore.tool(), saved.encoding());
-    try {
-      return new RowComparison(server, selection, pgRestore, pgDump, findings)
+    try (Session session = Session.open(target)) {
+      return new RowComparison(session, selection, pgRestore, pgDump, findings)
           .differences(excluded, ConnectorTables.heartbeats(job.manifest(), target));
     } catch (BackupException e) {
       throw new BackupException(
@@ -169,7 +178,7 @@ final class DumpRestore {
     }
     if (!isLoaded() && findings.accepts(Risk.UNCHECKED)) {
       throw target.refused(
-          "is ready for you to load its dump. Do that, and then restore again. For example: pg_restore --dbname=%s %s"
+          "is ready for you to load its dump. Do that, and then restore again. For example: pg_restore --dbname='%s' %s"
               .formatted(url(), dump.path()));
     }
   }
@@ -202,9 +211,14 @@ final class DumpRestore {
             .formatted(target));
     if (Files.exists(dump.excludedTables())) {
       findings.note(
-          "was saved without some tables. To create them, empty, run psql %s --file=%s"
+          "was saved without some tables. To create them, empty, run psql '%s' --file=%s"
               .formatted(url(), dump.excludedTables()));
     }
+  }
+
+  /** Call this last, because the limit may allow no other session. */
+  void limitConnections(Session session) throws BackupException {
+    definition.limitConnections(session).forEach(findings::note);
   }
 
   private void load(int jobs) throws BackupException, IOException, InterruptedException {
@@ -212,15 +226,24 @@ final class DumpRestore {
     if (!selection.kept().isEmpty()) {
       say("Keeping what %s already has: %s.".formatted(target, Words.some(selection.kept())));
     }
+    Contents refreshes = selection.contents().refreshes();
+    Contents triggers = selection.contents().eventTriggers();
     List<String> errors = new ArrayList<>();
-    for (Contents stage : selection.contents().stages()) {
-      server.execute("SELECT"); // Without this session, another run could start a load, too.
-      errors.addAll(pgRestore.load(stage, jobs, findings));
+    for (Contents stage : selection.contents().without(refreshes).without(triggers).stages()) {
+      errors.addAll(load(pgRestore, stage, jobs));
     }
+    // A materialized view may convert money, which needs the real currency. Event triggers come
+    // last, because a refresh would fire them, and they may write rows.
+    PgRestore unpinned = new PgRestore(new PostgresTool(target, server.version()), dump);
+    errors.addAll(load(unpinned, refreshes, jobs));
+    errors.addAll(load(pgRestore, triggers, 1));
     if (!errors.isEmpty()) {
       errors.add(
-          "is only partly loaded. To continue, correct these errors in it, %s, and restore again. To load it again, drop the database. See docs/backup/databases.md"
-              .formatted(Risk.UNCHECKED.advice()));
+          mayBeMisreadMoney(String.join("\n", errors))
+              ? "is only partly loaded, and stores money: %s. Then drop the database, and restore again"
+                  .formatted(SET_MONEY)
+              : "is only partly loaded. To continue, correct these errors in it, %s, and restore again. To load it again, drop the database. See docs/backup/databases.md"
+                  .formatted(Risk.UNCHECKED.advice()));
       BackupException.throwAll(
           errors.stream()
               .map(why -> new BackupException(Kind.SERVER, target + " " + why))
@@ -228,12 +251,32 @@ final class DumpRestore {
     }
   }
 
+  private List<String> load(PgRestore program, Contents stage, int jobs)
+      throws BackupException, IOException, InterruptedException {
+    server.execute("SELECT"); // Without this session, another run could start a load, too.
+    return program.load(stage, jobs, findings);
+  }
+
+  /** Returns whether a failure names money, or a table with money, that was loaded unpinned. */
+  boolean mayBeMisreadMoney(String failure) throws BackupException {
+    if (isMoneyPinned) {
+      return false;
+    }
+    try (Session session = Session.open(target)) {
+      return Stream.concat(Stream.of("money"), Money.tables(session).stream())
+          .map(name -> Pattern.compile("(?<!\\w)" + Pattern.quote(name) + "(?!\\w)"))
+          .anyMatch(name -> name.matcher(failure).find());
+    }
+  }
+
   private void say(String sentence) {
     job.progress().accept(sentence);
   }
 
+  /** Returns the URL with which to load the dump by hand. */
   private String url() throws BackupException {
-    return "postgresql://%s@%s"
-        .formatted(URLEncoder.encode(server.text("SELECT session_user"), UTF_8), target.address());
+    String user = URLEncoder.encode(server.text("SELECT session_user"), UTF_8);
+    String query = isMoneyPinned ? "?options=" + URLEncoder.encode(Money.PIN, UTF_8) : "";
+    return "postgresql://%s@%s%s".formatted(user, target.address(), query).replace("+", "%20");
   }
 }

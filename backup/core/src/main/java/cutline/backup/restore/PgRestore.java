@@ -9,10 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Runs {@code pg_restore} on chosen entries of a dump. */
 record PgRestore(PostgresTool tool, DumpDirectory dump) {
+
+  /** An error quotes the failed command, and these commands may contain a password. */
+  private static final Pattern CREDENTIALS =
+      Pattern.compile("(?s)(CREATE (?:USER MAPPING|SUBSCRIPTION) .*? (?:OPTIONS|CONNECTION) ).*");
 
   /**
    * Loads as many entries as it can. Returns the program's messages if it has failed, and otherwise
@@ -20,11 +25,15 @@ record PgRestore(PostgresTool tool, DumpDirectory dump) {
    */
   List<String> load(Contents contents, int jobs, Findings findings)
       throws BackupException, IOException, InterruptedException {
+    if (contents.entries().isEmpty()) {
+      return List.of();
+    }
     Outcome outcome = run(contents, _ -> {}, PostgresTool.CONNECT, "--jobs=" + jobs);
     List<String> messages =
         Stream.of(outcome.errors().split("(?m)^(?=pg_restore: )", -1))
             .filter(message -> !message.isBlank())
-            .map(message -> "reports: " + message.strip())
+            .map(
+                message -> "reports: " + CREDENTIALS.matcher(message).replaceFirst("$1...").strip())
             .toList();
     if (outcome.hasFailed()) {
       return messages;

@@ -54,6 +54,7 @@ public final class RestoreRun {
       if (topics != null) {
         restoreChannels(topics, connectors);
       }
+      requireUnchanged();
       for (DatabaseRestore database : databases) {
         database.finish();
         notes.addAll(database.notes());
@@ -88,6 +89,19 @@ public final class RestoreRun {
                 server.databases(),
                 server.budget().databases(),
                 each -> collect(failures, () -> each.restore(server.budget().jobs()))));
+    BackupException.throwAll(failures);
+  }
+
+  /** Compares one database of a server at a time, because a comparison locks all its tables. */
+  private void requireUnchanged() throws BackupException, IOException, InterruptedException {
+    List<BackupException> failures = Collections.synchronizedList(new ArrayList<>());
+    Parallel.each(
+        servers.values(),
+        server -> {
+          for (DatabaseRestore each : server.databases()) {
+            collect(failures, each::requireUnchanged);
+          }
+        });
     BackupException.throwAll(failures);
   }
 

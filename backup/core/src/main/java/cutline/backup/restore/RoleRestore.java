@@ -132,7 +132,7 @@ final class RoleRestore {
 
   private boolean attempt(Transaction transaction, String sql) throws BackupException {
     Optional<String> rejection = transaction.attempt(sql);
-    rejection.ifPresent(why -> findings.note("rejects %s (%s)".formatted(sql, why)));
+    rejection.ifPresent(why -> findings.note(SqlStatement.parse(sql).rejection(why)));
     return rejection.isEmpty();
   }
 
@@ -163,7 +163,8 @@ final class RoleRestore {
           saved.getOrDefault(role, List.of()).stream()
               .filter(
                   sql -> !current.contains(sql) && !SqlStatement.parse(sql).grantsOneOf(missing))
-              .map(sql -> sql.replaceFirst("^CREATE", "ALTER") + ";")
+              .map(sql ->
+                  SqlStatement.parse(sql).withoutValue().replaceFirst("^CREATE", "ALTER") + ";")
               .collect(joining(" "));
       if (!lacking.isEmpty()) {
         findings.note(

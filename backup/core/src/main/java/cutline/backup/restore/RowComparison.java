@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Compares the rows that an earlier run has loaded with the backup's. PostgreSQL's own programs
- * print both sides. Whatever can't be compared is named in the findings.
+ * Compares the loaded rows with the backup's. PostgreSQL's own programs print both sides. Whatever
+ * can't be compared is named in the findings.
  */
 record RowComparison(
     Session target, Selection loaded, PgRestore pgRestore, PgDump pgDump, Findings findings) {

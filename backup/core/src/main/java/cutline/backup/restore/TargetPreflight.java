@@ -118,6 +118,15 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
     }
   }
 
+  void checkCurrency(Manifest.Dump saved, DatabaseDefinition definition) throws BackupException {
+    Integer before = saved.moneyDecimals();
+    if (before != null && before != definition.moneyDecimals(target)) {
+      findings.refuse(
+          "stores money with %s, but its currency here has %d, so every amount would change: set lc_monetary as on the old server"
+              .formatted(Words.count(before, "decimal"), definition.moneyDecimals(target)));
+    }
+  }
+
   void checkExtensions() throws BackupException {
     List<String> available = target.texts("SELECT quote_ident(name) FROM pg_available_extensions");
     for (DatabaseObject object : selection.objects()) {
