@@ -16,15 +16,16 @@ groups:
         expr: cutline_backup_last_run_success == 0
         annotations:
           summary: The latest backup has failed. Its log says why.
-      # This fires for a day when a loss is new or has grown, so that an old one doesn't alarm forever.
+      # This fires for about a day after each new loss, so that an old one doesn't alarm forever.
       - alert: RecordsAreLost
         expr: >
-          cutline_backup_lost_offsets
-          > (cutline_backup_lost_offsets offset 1d or cutline_backup_lost_offsets * 0)
+          cutline_backup_new_loss or (cutline_backup_lost_offsets
+          unless cutline_backup_lost_offsets == last_over_time(cutline_backup_lost_offsets[30d] offset 1d))
         annotations:
           summary: >-
-            Records of topic {{ $labels.topic }} expired before group {{ $labels.group }} read them.
-            Older backups may have them. To stop --keep from deleting one, rename its directory.
+            The newest backup lacks records of topic {{ $labels.topic }}
+            {{- with $labels.group }} that group {{ . }} hasn't read{{ end }}.
+            Its log names the older backup that --keep spares.
       # This also fires if no rehearsal has ever run.
       - alert: RehearsalIsMissing
         expr: >

@@ -49,3 +49,36 @@ tests:
       - eval_time: 49h
         expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
         exp_samples: [{labels: '{group="mail"}', value: 1}]
+  - name: a new loss is smaller than yesterday's
+    interval: 5m
+    input_series:
+      - series: cutline_backup_lost_offsets{group="mail", topic="sales"}
+        values: 500x287 200x576
+    promql_expr_test:
+      - eval_time: 25h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: [{labels: '{group="mail"}', value: 1}]
+      - eval_time: 49h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: []
+  - name: an old loss stays the same, but the exporter was down a day ago
+    interval: 5m
+    input_series:
+      - series: cutline_backup_lost_offsets{group="mail", topic="sales"}
+        values: 40x573 stale _x6 40x400
+    promql_expr_test:
+      - eval_time: 72h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: []
+  - name: a group has disappeared
+    interval: 5m
+    input_series:
+      - series: cutline_backup_new_loss{group="mail", topic="sales"}
+        values: _x288 1x287 stale
+    promql_expr_test:
+      - eval_time: 25h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: [{labels: '{group="mail"}', value: 1}]
+      - eval_time: 49h
+        expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
+        exp_samples: []

@@ -116,18 +116,23 @@ final class BackupCommand implements Runnable {
     out.print(
         "Saved %s, as if these had all crashed at one instant:".formatted(backup.directory()),
         backup.manifest());
-    if (!backup.manifest().losses().isEmpty()) {
-      out.progress(
-          "Older backups may have the lost records. To stop --keep from deleting one, rename its directory (see docs/backup/kafka.md).");
-    }
     writeMetrics(metrics, to, true, out);
     if (keep != null) {
       backup.keep(keep).forEach(old -> out.progress("Deleted " + old.directory()));
-      int left = Backup.list(to).size();
-      if (left > keep) {
+      List<Backup> all = Backup.list(to);
+      int spared = 0;
+      for (Backup each : all) {
+        if (!each.laterLosses().isEmpty()) {
+          spared++;
+          out.progress(
+              "Spared %s, the last backup before %s. Delete it when you no longer need those records."
+                  .formatted(each.directory(), String.join(", and before ", each.laterLosses())));
+        }
+      }
+      if (all.size() > keep + spared) {
         out.progress(
             "%s still has %d backups: --keep deletes only signed ones that the new one replaces (see docs/backup/reference.md)."
-                .formatted(to, left));
+                .formatted(to, all.size()));
       }
     }
   }

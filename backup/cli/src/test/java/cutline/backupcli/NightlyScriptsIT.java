@@ -128,7 +128,7 @@ class NightlyScriptsIT {
   }
 
   @Test
-  void onlyANewOrGrowingLossRaisesAnAlert() throws Exception {
+  void onlyANewLossRaisesAnAlert() throws Exception {
     Prerequisite.program("promtool", "prometheus");
     shell("promtool test rules '%s'".formatted(PROJECT.resolve("backup/cli/src/test/alerts.yml")));
   }

@@ -1,6 +1,9 @@
 package cutline.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 import cutline.backup.dump.DatabaseDump;
 import cutline.backup.files.BackupFiles;
@@ -19,9 +22,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
@@ -38,6 +43,9 @@ public record Backup(Path directory) {
 
   private static final int MAX_ATTEMPTS = 3;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+  /** The file in a backup's directory that has its {@link #laterLosses}. */
+  private static final String SPARED = "spared.txt";
 
   /**
    * Backs up a running application, and signs the backup with the key file that {@code CUTLINE_KEY}
@@ -114,24 +122,20 @@ public record Backup(Path directory) {
 
   /**
    * Deletes old backups beside this one that it replaces. They have the same databases, {@link
-   * BackupMethod}, excluded tables and connectors. This one has all their topics, and has those
-   * whole that they have whole, and none of those was deleted and created again. Ignores backups
-   * that were renamed, lack files, or aren't signed with the user's key.
+   * BackupMethod}, excluded tables and connectors. This one has all their topics, and none that
+   * they have whole was deleted and created again. Ignores backups that were renamed, lack files,
+   * or aren't signed with the user's key, and spares the last one before a {@link #laterLosses
+   * loss}.
    *
-   * @param count how many to keep, counting back from this one; at least 1
+   * @param count how many to keep, counting back from this one, beside the spared ones; at least 1
    * @return the deleted backups
-   * @throws BackupException if a backup can't be deleted
+   * @throws BackupException if a backup can't be spared or deleted
    */
   public List<Backup> keep(int count) throws BackupException {
     if (count < 1) {
       throw new IllegalArgumentException("at least one backup must be kept, not " + count);
     }
-    Manifest newest = manifest();
-    List<Backup> old =
-        list(directory.resolveSibling("")).stream()
-            .filter(each -> each.isSupersededBy(newest))
-            .skip(count - 1L)
-            .toList();
+    List<Backup> old = spareSome(replaced()).stream().skip(count - 1L).toList();
     for (Backup backup : old) {
       try {
         UnfinishedBackup.discard(backup.directory);
@@ -140,6 +144,69 @@ public record Backup(Path directory) {
       }
     }
     return old;
+  }
+
+  /**
+   * Says why {@link #keep} spares this backup: it is the last one before a topic stopped being
+   * saved whole, or before a group lost records that it hadn't read, or disappeared.
+   *
+   * @return a line for each such topic and group; empty unless {@link #keep} has spared it
+   * @throws BackupException if the reasons can't be read
+   */
+  public List<String> laterLosses() throws BackupException {
+    Path file = files().file(SPARED);
+    try {
+      return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    } catch (IOException e) {
+      throw BackupException.ofFile(file + " can't be read", e);
+    }
+  }
+
+  /**
+   * Spares the last backup before each loss, and returns the others. A group that keeps losing
+   * records would fill the disk, so only one backup is spared for each group.
+   */
+  private List<Backup> spareSome(List<Backup> newestFirst) throws BackupException {
+    Set<String> known = new HashSet<>();
+    for (Backup backup : newestFirst) {
+      known.addAll(backup.laterLosses());
+    }
+    List<Backup> others = new ArrayList<>();
+    for (int i = newestFirst.size() - 1; i >= 0; i--) {
+      Backup backup = newestFirst.get(i);
+      if (backup.laterLosses().isEmpty()) {
+        Backup next = i == 0 ? this : newestFirst.get(i - 1);
+        List<String> losses =
+            Loss.between(backup.manifest(), next.manifest()).stream()
+                .filter(loss -> loss.group().isEmpty() || !known.contains(loss.description()))
+                .map(Loss::description)
+                .distinct()
+                .toList();
+        if (losses.isEmpty()) {
+          others.addFirst(backup);
+        } else {
+          backup.spare(losses);
+          known.addAll(losses);
+        }
+      }
+    }
+    return others;
+  }
+
+  private void spare(List<String> losses) throws BackupException {
+    try {
+      Files.write(files().file(SPARED), losses, CREATE, WRITE, SYNC);
+    } catch (IOException e) {
+      throw BackupException.ofFile(directory + " can't be marked as spared", e);
+    }
+  }
+
+  /** Returns the backups beside this one that it replaces, newest first. */
+  List<Backup> replaced() throws BackupException {
+    Manifest own = manifest();
+    return list(directory.resolveSibling("")).stream()
+        .filter(each -> each.isSupersededBy(own))
+        .toList();
   }
 
   /** Doesn't read the dumps, which would take too long. */
@@ -167,8 +234,7 @@ public record Backup(Path directory) {
 
   /** A topic that was deleted and created again has another id, and lacks the old one's history. */
   private static boolean replaces(Manifest.Topic newer, Manifest.Topic older) {
-    boolean hasHistory = older.whole() || older.groups().isEmpty();
-    return (newer.whole() || !older.whole()) && (!hasHistory || newer.id().equals(older.id()));
+    return !Loss.hasHistory(older) || newer.id().equals(older.id());
   }
 
   /**

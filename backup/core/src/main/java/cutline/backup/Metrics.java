@@ -28,15 +28,22 @@ public final class Metrics {
       # TYPE cutline_backup_lost_offsets gauge
       """;
 
-  private static final String LOST_SAMPLE =
+  private static final String NEW_LOSS_HEADER =
       """
-      cutline_backup_lost_offsets{directory="%s",group="%s",topic="%s"} %s
+      # HELP cutline_backup_new_loss The previous backup has records that the newest one lacks: unread ones or, without a group, a topic's history.
+      # TYPE cutline_backup_new_loss gauge
+      """;
+
+  private static final String SAMPLE =
+      """
+      cutline_backup_%s{directory="%s",group="%s",topic="%s"} %s
       """;
 
   private Metrics() {}
 
   /**
-   * Replaces a metrics file in one step. All users can read it.
+   * Replaces a metrics file in one step. All users can read it. Call this before {@link
+   * Backup#keep}, because it compares the newest backup with the previous one.
    *
    * @param file should end in {@code .prom}
    * @param parent the directory for all backups; if it has no readable backup, the time is 0
@@ -62,6 +69,7 @@ public final class Metrics {
                 "How long the newest backup took.",
                 label,
                 newest.map(Manifest::durationMicros).orElse(0L) / 1e6)
+            + (hasSucceeded ? newLosses(parent, label) : "")
             + newest.map(each -> losses(each, label)).orElse("");
     try {
       Path draft =
@@ -85,9 +93,24 @@ public final class Metrics {
             each.lost().forEach((group, at) -> counts.merge(group, each.start() - at, Long::sum));
           }
           counts.forEach((group, count) ->
-              text.append(LOST_SAMPLE.formatted(directory, escape(group), escape(name), count)));
+              text.append(sample("lost_offsets", directory, new Loss(name, group), count)));
         });
     return text.toString();
+  }
+
+  private static String newLosses(Path parent, String directory) throws BackupException {
+    StringBuilder text = new StringBuilder(NEW_LOSS_HEADER);
+    List<Backup> all = Backup.list(parent);
+    List<Backup> older = newest(parent).isEmpty() ? List.of() : all.getFirst().replaced();
+    if (!older.isEmpty()) {
+      Loss.between(older.getFirst().manifest(), all.getFirst().manifest())
+          .forEach(loss -> text.append(sample("new_loss", directory, loss, 1)));
+    }
+    return text.toString();
+  }
+
+  private static String sample(String metric, String directory, Loss loss, long value) {
+    return SAMPLE.formatted(metric, directory, escape(loss.group()), escape(loss.topic()), value);
   }
 
   private static String escape(String label) {

@@ -79,7 +79,7 @@ class BackupDirectoryTest {
 
   private static Map<String, Manifest.Topic> topic(String name, boolean isWhole, String group) {
     var partition = new Manifest.Partition(0, 0, 0, Map.of(group, 0L), List.of(), Map.of());
-    return Map.of(name, new Manifest.Topic("id", 1, isWhole, 0, Map.of(), List.of(partition)));
+    return Map.of(name, new Manifest.Topic("id", 1, isWhole, 1, Map.of(), List.of(partition)));
   }
 
   private static Backup change(Backup backup, String from, String to) throws IOException {
@@ -171,6 +171,71 @@ class BackupDirectoryTest {
     write(1, List.of(), Map.of("audit", before));
     assertThat(write(2, List.of(), Map.of("audit", after)).keep(1)).hasSize(deleted);
     assertThat(write(3, List.of(), Map.of("audit", after)).keep(1)).hasSize(1);
+  }
+
+  /** Writes a backup of a topic that has the offsets from {@code start} to 100. */
+  private Backup night(int second, String id, long start, Map<String, Long> offsets)
+      throws Exception {
+    Map<String, Long> groups = new HashMap<>(offsets);
+    groups.replaceAll((_, offset) -> Math.max(offset, start));
+    Map<String, Long> lost = new HashMap<>(offsets);
+    lost.values().removeIf(offset -> offset >= start);
+    var partitions = List.of(new Manifest.Partition(start, start, 100, groups, List.of(), lost));
+    var topic = new Manifest.Topic(id, 1, false, 100 - start, Map.of(), partitions);
+    return write(second, List.of(), Map.of("sales", topic));
+  }
+
+  @Test
+  void sparesTheLastBackupEachTimeATopicStopsBeingSavedWhole() throws Exception {
+    Backup older = night(1, "id", 0, Map.of());
+    Backup last = night(2, "id", 0, Map.of());
+    Backup read = night(3, "id", 0, Map.of("console", 100L));
+    assertThat(read.keep(2)).isEmpty();
+    Backup wholeAgain = night(4, "id", 50, Map.of());
+    assertThat(wholeAgain.keep(1)).containsExactly(read, older);
+    Backup newest = night(5, "id", 50, Map.of("console", 100L));
+    newest.keep(1);
+    assertThat(Backup.list(directory)).containsExactly(newest, wholeAgain, last);
+    last.verify(Trust.SIGNED);
+  }
+
+  @Test
+  void sparesOneBackupForEachGroupThatLosesRecords() throws Exception {
+    night(1, "id", 0, Map.of("mail", 5L, "shop", 60L));
+    Backup beforeMail = night(2, "id", 0, Map.of("mail", 10L, "shop", 60L));
+    night(3, "id", 20, Map.of("mail", 10L, "shop", 60L)); // Taken without --keep.
+    night(4, "id", 30, Map.of("mail", 10L, "shop", 60L)).keep(1);
+    night(5, "id", 30, Map.of("mail", 40L, "shop", 60L)).keep(1);
+    Backup beforeShop = night(6, "id", 50, Map.of("mail", 40L, "shop", 60L));
+    beforeShop.keep(1);
+    night(7, "id", 70, Map.of("mail", 40L, "shop", 60L)).keep(1);
+    Backup newest = night(8, "id", 80, Map.of("shop", 60L));
+    newest.keep(1);
+    assertThat(Backup.list(directory)).containsExactly(newest, beforeShop, beforeMail);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"id, shop, 99, 0", "id, shop, 100, 1", "new, mail, 99, 0", "id, mail, 99, 1"})
+  void sparesTheUnreadRecordsOfAGroupOrTopicThatIsGone(
+      String id, String remaining, long offset, int deleted) throws Exception {
+    night(1, "id", 0, Map.of("mail", offset, "shop", 100L));
+    assertThat(night(2, id, 0, Map.of(remaining, 100L)).keep(1)).hasSize(deleted);
+  }
+
+  @Test
+  void theMetricsNameEachNewLossForOneNight(@TempDir Path other) throws Exception {
+    Path file = other.resolve("cutline.prom");
+    String series = "cutline_backup_new_loss{directory=\"" + directory + "\",";
+    night(1, "id", 0, Map.of());
+    night(2, "id", 0, Map.of("mail", 10L));
+    Metrics.write(file, directory, true);
+    assertThat(file).content().contains(series + "group=\"\",topic=\"sales\"} 1");
+    night(3, "id", 0, Map.of());
+    Metrics.write(file, directory, true);
+    assertThat(file).content().contains(series + "group=\"mail\",topic=\"sales\"} 1");
+    night(4, "id", 0, Map.of());
+    Metrics.write(file, directory, true);
+    assertThat(file).content().doesNotContain(series);
   }
 
   @Test
