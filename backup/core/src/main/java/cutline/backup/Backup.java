@@ -57,7 +57,8 @@ public record Backup(Path directory) {
    * @param method how to save the databases
    * @param progress receives a sentence for each step, from several threads
    * @return the new backup
-   * @throws BackupException if the backup has failed; nothing is left behind
+   * @throws BackupException if the backup has failed. Nothing is left behind, unless a pattern such
+   *     as {@code orders*} has only missed some topics: then the rest is saved
    * @throws InterruptedException if this thread is interrupted
    */
   public static Backup take(
@@ -69,10 +70,13 @@ public record Backup(Path directory) {
       Kafka kafka = new Kafka(configuration);
       try (kafka;
           UnfinishedBackup unfinished = new UnfinishedBackup(parent)) {
-        return new Backup(
-            unfinished.finish(
-                new BackupRun(configuration, kafka, method, progress).saveTo(unfinished.backup()),
-                key));
+        BackupRun run = new BackupRun(configuration, kafka, method, progress);
+        Path saved = unfinished.finish(run.saveTo(unfinished.backup()), key);
+        if (!run.omissions().isEmpty()) {
+          progress.accept("Saved %s, but it is incomplete.".formatted(saved));
+          BackupException.throwAll(run.omissions());
+        }
+        return new Backup(saved);
       } catch (IOException e) {
         throw BackupException.ofFile("the backup can't be saved in " + parent, e);
       } catch (KafkaException e) {

@@ -57,6 +57,7 @@ final class BackupRun {
   private final Set<String> leftOut = new ConcurrentSkipListSet<>();
   private final Map<String, String> files = new ConcurrentHashMap<>();
   private final Map<String, Manifest.Topic> topics = new ConcurrentHashMap<>();
+  private final List<BackupException> omissions = new ArrayList<>();
   private final Map<String, LockWatch> watches = new ConcurrentHashMap<>();
 
   BackupRun(
@@ -67,9 +68,15 @@ final class BackupRun {
     this.progress = progress;
   }
 
+  /** Returns why the saved backup lacks topics that it was probably meant to have. */
+  List<BackupException> omissions() {
+    return omissions;
+  }
+
   Manifest saveTo(BackupFiles backup) throws BackupException, IOException, InterruptedException {
     long start = System.nanoTime();
     Preflight preflight = Preflight.of(configuration, kafka, method).orThrow();
+    omissions.addAll(preflight.kafka().omissions());
     leftOut.addAll(preflight.debezium().uncovered());
     try (Cut cut = new Cut(preflight, kafka, Spool.in(backup))) {
       if (method == BackupMethod.DUMP) {

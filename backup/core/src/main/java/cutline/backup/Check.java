@@ -52,7 +52,8 @@ public record Check(List<String> findings, List<BackupException> failures) {
       preflight.databases().forEach(database -> findings.add(database.finding()));
       findings.addAll(preflight.kafka().warnings());
       List<BackupException> failures = new ArrayList<>(preflight.failures());
-      if (failures.isEmpty()) {
+      failures.addAll(preflight.kafka().omissions());
+      if (preflight.failures().isEmpty()) {
         try {
           findings.addAll(tryCut(preflight, kafka, configuration.timeout()));
           return new Check(findings, failures);

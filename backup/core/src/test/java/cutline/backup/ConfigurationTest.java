@@ -6,13 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a configuration means, and how its mistakes are explained. */
 class ConfigurationTest {
+
+  private static final String GREEN =
+      "{\"databases\":\r\n{\"a\": {\"url\": \"postgresql://u:grün@h/d\"}}}\r\n";
 
   @ParameterizedTest
   @CsvSource(
@@ -53,6 +61,8 @@ class ConfigurationTest {
           {'databases': {'a': {'url': {}}}}                        | "databases.a.url" must be a string
           {'databases': {'a': {'url': 'jdbc:x://u:secret@h/d'}}}   | "databases.a.url" must be like postgresql://
           {'databases': {'a': {'url': 'postgresql://h/d%'}}}       | must be like postgresql://
+          {'databases': {'a': {'url': 'postgresql://u:secret@1@h/d'}}} | write @ as %40
+          {DB, 'connect': {'url': 'http://u:secret@1@h'}}          | write @ as %40
           {'databases': {'a': {'url': 'postgresql://h/d?x=y'}}}    | may only set
           {'databases': {'a': {'url': 'postgresql://h/d?sslrootcert=system'}}} | sslmode=verify-full&sslrootcert=/
           {DB, 'exclude': {'tables': ['public.a']}}                | beside its "url"
@@ -70,6 +80,22 @@ class ConfigurationTest {
         .contains(words)
         .doesNotContain("secret")
         .hasLineCount(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16BE, true"})
+  void readsAFileAsWindowsSavesIt(Charset charset, boolean hasBom, @TempDir Path directory)
+      throws Exception {
+    Path file =
+        Files.writeString(directory.resolve("a"), (hasBom ? "\uFEFF" : "") + GREEN, charset);
+    assertThat(Configuration.read(file)).isEqualTo(Configuration.parse(GREEN));
+  }
+
+  @Test
+  void namesTheCauseOfAnotherEncoding(@TempDir Path directory) throws Exception {
+    Path file = Files.writeString(directory.resolve("a"), GREEN, StandardCharsets.ISO_8859_1);
+    assertThatThrownBy(() -> Configuration.read(file))
+        .hasMessageContainingAll("line 2", "save the file as UTF-8");
   }
 
   @Test

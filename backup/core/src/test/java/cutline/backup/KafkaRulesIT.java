@@ -358,8 +358,11 @@ class KafkaRulesIT {
         "records of topic %1$s expired before group %1$s read them (offsets 1 to 1 in partition 0)"
             .formatted(name);
     assertThat(backup.manifest().coverage()).contains("lost       " + loss);
-    assertThat(Check.of(app.source(), BackupMethod.DUMP).findings()).contains("warning: " + loss);
-    assertThat(backup.keep(1)).containsExactly(older);
+    assertThat(Check.of(app.source(), BackupMethod.DUMP).findings())
+        .contains("warning: " + loss)
+        .anyMatch(finding -> finding.contains("would save the whole topic, at most 1 record"));
+    assertThat(backup.keep(1)).isEmpty();
+    assertThat(Backup.list(app.directory)).containsExactly(backup, older);
 
     expireBefore(name, 3);
     commit(name, name, 0, 2); // For a running group, the last offset would be a marker's.
@@ -676,13 +679,44 @@ class KafkaRulesIT {
     app.extra = ", 'groups': {'%s': {'auto.offset.reset': 'earliest'}}".formatted(name);
     Backup backup = takeAndDestroy();
     app.createTopic(name, 4, Map.of());
+    app.assertRestoreRefused(backup, "more partitions", "could overtake", "with 3");
+    deleteTopics(name);
     app.restore(backup);
     assertThat(unread(name, name)).containsExactly("b", "c");
     assertThat(Fixture.records(name, name, 2))
         .extracting(ConsumerRecord::value)
         .containsExactly("added");
     assertThat(admin().listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata().get())
+        .hasSize(3);
+  }
+
+  @Test
+  void aTopicWithoutSavedRecordsMayHaveMorePartitions() throws Exception {
+    commit(name, name, 0, 3);
+    Backup backup = takeAndDestroy();
+    app.createTopic(name, 4, Map.of());
+    app.restore(backup);
+    assertThat(admin().listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata().get())
         .hasSize(4);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"topics, *, .*, 1", "topics, -*, -.*, 0", "wholeTopics, *, .*, 2"})
+  void aShellsWildcardFailsAfterTheRestIsSaved(String key, String written, String meant, int saved)
+      throws Exception {
+    app.createTopic(name + "-eu", 1, Map.of());
+    String topics = key.equals("topics") ? "" : ", 'topics': ['%s.*']".formatted(name);
+    String keys = ", %s, '%s': ['%s']".formatted(Fixture.kafkaJson("reader"), key, name + written);
+    var urls = Map.of("shop", Fixture.postgres().url(name, PostgresCluster.BACKUP));
+    Configuration source = Configuration.parse(Fixture.json(urls, keys + topics));
+    String advice = "doesn't match %s-eu: write \"%s\"".formatted(name, name + meant);
+    assertThat(Check.of(source, BackupMethod.DUMP).failures())
+        .singleElement()
+        .asString()
+        .contains(advice);
+    assertThatThrownBy(() -> Backup.take(source, app.directory, BackupMethod.DUMP, _ -> {}))
+        .hasMessageContaining(advice);
+    assertThat(Backup.list(app.directory).getFirst().verify(Trust.SIGNED).topics()).hasSize(saved);
   }
 
   @Test

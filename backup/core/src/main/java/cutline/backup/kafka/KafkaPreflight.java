@@ -42,6 +42,7 @@ public final class KafkaPreflight {
   private final Set<String> running = new TreeSet<>();
   private final Set<String> unlisted = new TreeSet<>();
   private final List<String> refusals = new ArrayList<>();
+  private final List<BackupException> omissions = new ArrayList<>();
   private Map<TopicPartition, Long> starts = Map.of();
 
   public KafkaPreflight(Configuration configuration, Kafka kafka) {
@@ -116,11 +117,33 @@ public final class KafkaPreflight {
 
   private List<String> matching(Configuration.Names names, Set<String> candidates, String where) {
     for (Pattern pattern : names.patterns()) {
-      if (candidates.stream().noneMatch(pattern.asMatchPredicate())) {
+      List<String> missed =
+          candidates.stream()
+              .filter(topic -> matchesInShell(pattern.pattern(), topic) && !names.contains(topic))
+              .toList();
+      if (!missed.isEmpty()) {
+        String meant = pattern.pattern().replace('?', '.').replaceAll("\\.?\\*+", ".*");
+        omissions.add(
+            BackupException.refused(
+                "\"%s\" is a regular expression, so it doesn't match %s: write \"%s\", or list the topics that you mean by name"
+                    .formatted(pattern, Words.some(missed), meant)));
+      } else if (candidates.stream().noneMatch(pattern.asMatchPredicate())) {
         refusals.add("\"%s\" matches no topic %s: correct or remove it".formatted(pattern, where));
       }
     }
     return candidates.stream().filter(names::contains).toList();
+  }
+
+  private static boolean matchesInShell(String pattern, String topic) {
+    return pattern.matches("[\\w.*?-]+")
+        && topic.matches(pattern.replace(".", "\\.").replace('?', '.').replace("*", ".*"));
+  }
+
+  /**
+   * Returns the patterns' likely mistakes. A backup fails with them after it has saved the rest.
+   */
+  public List<BackupException> omissions() {
+    return omissions;
   }
 
   private void checkGroup(ConsumerGroup group) {
@@ -234,8 +257,11 @@ public final class KafkaPreflight {
                   Words.count(topic.partitions().size(), "partition"),
                   readers(topic.name()));
       Manifest.Topic atCut = saved.get(topic.name());
-      findings.add(atCut == null ? finding : finding + "; would save " + atCut.extent());
-      if (atCut != null) {
+      if (atCut == null) {
+        findings.add(finding);
+      } else {
+        // A trial cut counts offsets, and not every offset has a record.
+        findings.add(finding + "; would save " + atCut.extent().replaceFirst("\\d", "at most $0"));
         atCut.losses(topic.name()).forEach(loss -> findings.add("warning: " + loss));
       }
       if (atCut != null && !atCut.unsettledGroups().isEmpty()) {

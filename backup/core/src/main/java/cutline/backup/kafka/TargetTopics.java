@@ -64,26 +64,19 @@ final class TargetTopics {
   void planExisting(TopicDescription topic, Manifest.Topic saved, TopicSettings.Backlog backlog)
       throws BackupException, InterruptedException {
     String name = topic.name();
-    if (topic.partitions().size() > saved.partitions().size()) {
-      notes.add(
-          "Topic %s has more partitions than before. Let its consumers catch up first, or a key's new records may overtake its restored ones."
-              .formatted(name));
-    }
-    if (topic.partitions().size() < saved.partitions().size()) {
+    int partitions = saved.partitions().size();
+    if (topic.partitions().size() < partitions) {
       throw BackupException.refused(
           "topic %s has %s: give it %d"
-              .formatted(
-                  name,
-                  Words.count(topic.partitions().size(), "partition"),
-                  saved.partitions().size()));
+              .formatted(name, Words.count(topic.partitions().size(), "partition"), partitions));
+    }
+    if (topic.partitions().size() > partitions && (saved.records() > 0 || saved.whole())) {
+      throw BackupException.refused(
+          "topic %s has more partitions than in the backup, so a key's new records could overtake its restored ones: delete it, or create it again with %d"
+              .formatted(name, partitions));
     }
     Map<String, String> actual = TopicSettings.of(kafka.config(name));
     Map<String, String> settings = TopicSettings.withSavedCleanup(actual, saved, backlog);
-    if (saved.whole() && topic.partitions().size() != saved.partitions().size()) {
-      throw BackupException.refused(
-          "topic %s was saved whole, so its keys must stay in their partitions: create it with %d"
-              .formatted(name, saved.partitions().size()));
-    }
     List<String> lossy = TopicSettings.lossy(settings, saved);
     if (!lossy.isEmpty()) {
       throw BackupException.refused(

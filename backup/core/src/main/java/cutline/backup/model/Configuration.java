@@ -1,6 +1,7 @@
 package cutline.backup.model;
 
 import static cutline.backup.model.ConfigurationParser.require;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -154,13 +155,13 @@ public record Configuration(
   /**
    * Reads a configuration file.
    *
-   * @param file a JSON file in UTF-8
+   * @param file a JSON file in UTF-8 or UTF-16
    * @return its content
    * @throws BackupException if the file is missing or invalid
    */
   public static Configuration read(Path file) throws BackupException {
     try {
-      return parse(Files.readString(file));
+      return ConfigurationParser.parse(Files.readAllBytes(file));
     } catch (IOException e) {
       throw BackupException.ofFile("the configuration " + file + " can't be read", e);
     } catch (BackupException e) {
@@ -176,7 +177,7 @@ public record Configuration(
    * @throws BackupException if it is invalid
    */
   public static Configuration parse(String json) throws BackupException {
-    return ConfigurationParser.parse(json);
+    return ConfigurationParser.parse(json.getBytes(UTF_8));
   }
 
   /** {@return the databases, by their names} */

@@ -43,7 +43,7 @@ final class ConfigurationParser {
 
   private ConfigurationParser() {}
 
-  static Configuration parse(String json) throws BackupException {
+  static Configuration parse(byte[] json) throws BackupException {
     try {
       Configuration configuration = JSON.readValue(json, Configuration.class);
       if (configuration == null) {
@@ -54,9 +54,11 @@ final class ConfigurationParser {
       throw BackupException.refused(place(e) + " " + reason(e));
     } catch (JacksonException e) {
       TokenStreamLocation at = requireNonNullElse(e.getLocation(), TokenStreamLocation.NA);
-      throw BackupException.refused(
-          "invalid JSON or a repeated key at line %d, column %d"
-              .formatted(at.getLineNr(), at.getColumnNr()));
+      String reason =
+          e.getOriginalMessage().startsWith("Invalid UTF-8")
+              ? "invalid text at line %d, column %d: save the file as UTF-8, with straight quotes"
+              : "invalid JSON or a repeated key at line %d, column %d";
+      throw BackupException.refused(reason.formatted(at.getLineNr(), at.getColumnNr()));
     }
   }
 

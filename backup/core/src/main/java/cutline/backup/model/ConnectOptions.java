@@ -26,7 +26,9 @@ public record ConnectOptions(
 
   /** Checks the URL and the regular expressions. */
   public ConnectOptions {
-    require(isValid(url), "needs a \"url\" like http://HOST:8083, with no _ in the host's name");
+    require(
+        isValid(url),
+        "needs a \"url\" like http://HOST:8083, with no _ in the host's name" + Database.ESCAPES);
     settings.keySet().forEach(Pattern::compile);
   }
 

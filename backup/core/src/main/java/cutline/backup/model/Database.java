@@ -32,6 +32,8 @@ public record Database(
 
   static final String EXAMPLE = "postgresql://USER@HOST:5432/DATABASE";
 
+  static final String ESCAPES = ". In a user or a password, write @ as %40, / as %2F, and % as %25";
+
   private static final String HOST = "(?:[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::\\d{1,5})?";
   private static final Pattern URL =
       Pattern.compile(
@@ -68,7 +70,9 @@ public record Database(
    */
   public static Database parse(String name, String url) {
     Matcher parts = URL.matcher(url);
-    require(parts.matches() && !url.matches(".*%(?!\\p{XDigit}{2}).*"), "must be like " + EXAMPLE);
+    require(
+        parts.matches() && !url.matches(".*%(?!\\p{XDigit}{2}).*"),
+        "must be like " + EXAMPLE + ESCAPES);
     Map<String, String> settings = new HashMap<>();
     VARIABLES.forEach(
         (key, variable) -> settings.computeIfAbsent(key, _ -> System.getenv(variable)));
