@@ -109,6 +109,28 @@ class ContinuedRestoreIT {
   }
 
   @Test
+  void ofTheRestoredTablesOfExtensionsOnlyPgCronsLogMayChange() throws Exception {
+    String extension =
+        """
+        CREATE SCHEMA cron; CREATE TABLE cron.job (id integer); CREATE TABLE cron.job_run_details (id integer);
+        CREATE EXTENSION citext; ALTER EXTENSION citext ADD TABLE cron.job; ALTER EXTENSION citext ADD TABLE cron.job_run_details;
+        UPDATE pg_extension SET extconfig = '{cron.job, cron.job_run_details}'::regclass[], extcondition = '{"", ""}' WHERE extname = 'citext';
+        """;
+    String rows = "INSERT INTO cron.job VALUES (1); INSERT INTO cron.job_run_details VALUES (1)";
+    servers.inSource(SUPERUSER, extension + rows + "; CREATE TABLE sale ()");
+    Backup backup = servers.take();
+    servers.createTarget("");
+    servers.inTarget(SUPERUSER, extension);
+    servers.restoreAlmost(backup);
+    servers.inTarget(SUPERUSER, rows);
+    assertThat(servers.refusals(backup, SUPERUSER).getFirst()).contains("in table cron.job, so");
+
+    servers.inTarget(SUPERUSER, "DELETE FROM cron.job; INSERT INTO cron.job VALUES (1)");
+    assertThat(servers.restore(backup, SUPERUSER))
+        .anyMatch(note -> note.matches(".*weren't compared.*: table cron.job_run_details"));
+  }
+
+  @Test
   void keepsADatabaseThatOnlyPrintsOrOrdersItsRowsDifferently() throws Exception {
     servers.source.execute("DROP DATABASE shop");
     servers.source.execute(

@@ -58,9 +58,9 @@ record RowComparison(
         RestoreRun.Step::run);
 
     List<String> tables = new ArrayList<>(saved.differencesFrom(found));
-    List<String> unfilled = unfilledByLoad(present).stream().filter(tables::contains).toList();
-    note(unfilled, "they belong to extensions, and the backup has no rows for them");
-    tables.removeAll(unfilled);
+    List<String> unknown = selfFilled(present).stream().filter(tables::contains).toList();
+    note(unknown, "they belong to extensions, which may fill them by themselves");
+    tables.removeAll(unknown);
     return tables;
   }
 
@@ -85,11 +85,13 @@ record RowComparison(
   }
 
   /**
-   * Returns the extensions' tables that the load has left alone. A provider may have filled them.
+   * Returns the extensions' tables that the load has left alone, because a provider may have filled
+   * them. Adds pg_cron's log, which grows even if no job changes anything.
    */
-  private List<String> unfilledByLoad(Inventory present) {
+  private List<String> selfFilled(Inventory present) {
     Set<DatabaseObject> ofExtensions = present.withParts(each -> each.is("extension"));
     Set<String> filled = new HashSet<>(loaded.tablesAmong(names(ofExtensions)));
+    filled.remove("table cron.job_run_details");
     return ofExtensions.stream()
         .filter(each -> each.is("table") && !filled.contains(each.name()))
         .map(each -> each.name().replace("\"", ""))
