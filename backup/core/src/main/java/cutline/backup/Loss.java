@@ -3,6 +3,7 @@ package cutline.backup;
 import cutline.backup.model.Manifest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Records that one backup has and the next one lacks, although someone may need them.
@@ -16,13 +17,17 @@ record Loss(String topic, String group) {
     older
         .topics()
         .forEach((name, before) -> {
-          Manifest.Topic now = newer.topics().get(name);
-          boolean isSame = now != null && now.id().equals(before.id());
-          if (before.records() > 0 && hasHistory(before) && !(isSame && hasHistory(now))) {
+          Optional<Manifest.Topic> now =
+              Optional.ofNullable(newer.topics().get(name))
+                  .filter(topic -> topic.id().equals(before.id()));
+          var partitions = now.map(Manifest.Topic::partitions).orElse(List.of());
+          if (before.records() > 0
+              && hasHistory(before)
+              && now.filter(Loss::hasHistory).isEmpty()) {
             losses.add(new Loss(name, ""));
           }
           for (String group : before.groups()) {
-            if (hasLost(group, before.partitions(), isSame ? now.partitions() : List.of())) {
+            if (hasLost(group, before.partitions(), partitions)) {
               losses.add(new Loss(name, group));
             }
           }

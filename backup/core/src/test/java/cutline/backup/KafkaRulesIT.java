@@ -701,7 +701,7 @@ class KafkaRulesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"topics, *, .*, 1", "topics, -*, -.*, 0", "wholeTopics, *, .*, 2"})
+  @CsvSource({"topics, *, .*, 1", "topics, -e*, -e.*, 0", "wholeTopics, *, .*, 2"})
   void aShellsWildcardFailsAfterTheRestIsSaved(String key, String written, String meant, int saved)
       throws Exception {
     app.createTopic(name + "-eu", 1, Map.of());

@@ -76,13 +76,13 @@ class MoneyIT {
 
   @Test
   void anotherNumberOfDecimalsIsRefusedOnlyIfMoneyIsStored() throws Exception {
-    use(servers.source, "es_CL");
+    use(servers.source, "is_IS");
     assertThat(servers.restore(servers.take(), SUPERUSER)).isEmpty();
     servers.target.execute("DROP DATABASE shop");
 
     servers.inSource(
         OWNER,
-        "CREATE DOMAIN price AS money; CREATE TYPE line AS (prices price[]); CREATE TABLE invoice (line line)");
+        "CREATE DOMAIN price AS money; CREATE TYPE item AS (prices price[]); CREATE TABLE invoice (item item)");
     assertThat(servers.refusals(servers.take(), SUPERUSER))
         .singleElement()
         .asString()
@@ -91,8 +91,8 @@ class MoneyIT {
 
   @Test
   void aDatabaseKeepsItsOwnCurrencyEvenInMaterializedViews() throws Exception {
-    install(servers.source, "es_CL");
-    servers.source.execute("ALTER DATABASE shop SET lc_monetary = 'es_CL'");
+    install(servers.source, "is_IS");
+    servers.source.execute("ALTER DATABASE shop SET lc_monetary = 'is_IS'");
     servers.inSource(
         OWNER,
         """
@@ -102,7 +102,7 @@ class MoneyIT {
     Backup backup = servers.take();
     assertThat(servers.refusals(backup, SUPERUSER).getFirst()).contains("set lc_monetary");
 
-    install(servers.target, "es_CL");
+    install(servers.target, "is_IS");
     assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
     assertThat(servers.inTarget(OWNER, AMOUNT + "; TABLE total")).containsExactly("990", "990");
   }
