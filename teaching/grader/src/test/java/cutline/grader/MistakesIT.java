@@ -45,7 +45,7 @@ class MistakesIT {
       bank.py outgoing,lost,timer | late | fails channels | its messages call for
       bank.py tags,minus | late | fails output | points: not one amount for each channel$
       bank.py tags,minus,rotated | late | fails output | points: not one amount for each channel$
-      bank.py ownpace,timer | load | passes | 2 of 2 points$
+      bank.py ownpace,timer | load | passes | (?s)too little load.*2 of 2 points$
       bank.py timer,reconnect | overtaking | fails markers | marker can overtake money
       bank.py outgoing,lost,timer,reconnect | overtaking | maybe channels markers output | [✗?] markers are right
       bank.py deaf,hangup,reconnect | late | fails completion, unjudged channels output | : branch accepts no connections$
@@ -90,10 +90,11 @@ class MistakesIT {
       bank.py unlocked | all | fails markers | points: marker between subtracting and sending$
       bank.py percent,unlocked | all | fails channels, unjudged markers | 2 not judged: wrong sum$
       bank.py percent,unlocked,reconnect | all | fails markers, unjudged channels | 3 not judged
-      bank.py endless,debits,ownpace,patient | all | fails markers, maybe channels conservation | [✗?] channels are recorded
+      bank.py endless,debits,ownpace,patient | all | fails markers, maybe channels framing conservation | [✗?] channels are recorded
       bank.py ownpace,timer | all | passes | 10 of 10 points$
-      bank.py live | all | fails channels, maybe conservation | : recorded balance changes$
-      bank.py unlocked,outgoing,lost,timer | all | fails markers, unjudged conservation, maybe channels | 3 of 10 points.*marker between subtracting and sending
+      bank.py live | all | fails channels, maybe framing conservation | : recorded balance changes$
+      bank.py unlocked,outgoing,lost,timer | all | fails markers, unjudged conservation, maybe channels framing | [23] of 10 points.*marker between subtracting and sending
+      bank.py greeting,calm,lost,timer,ownpace,slow | late segments | fails channels, maybe framing conservation | [✗?] messages are framed
       bank.py seldom,unlucky,timer | pair undisturbed | passes | points$
       bank.py reconnect,timer,dawdle,lost | late overtaking | fails channels, unjudged markers | 2 not judged
       bank.py timer,tires | undisturbed | fails completion | points: transfers stop$
@@ -104,13 +105,13 @@ class MistakesIT {
       bank.py greeting,calm | all | fails framing, maybe conservation | : messages not read one by one$
       bank.py greeting,lost,three | all | fails channels markers framing, unjudged completion, maybe conservation | : money in flight not recorded; marker missing; messages not read one by one$
       bank.py serial,reconnect,hangup,timer,onerecv,last | all | fails channels framing, maybe conservation | : money in flight not recorded; messages not read one by one$
-      bank.py serial,reconnect,hangup,timer,lost | all | fails channels, maybe conservation | : money in flight not recorded$
+      bank.py serial,reconnect,hangup,timer,lost | all | fails channels, maybe framing conservation | : money in flight not recorded$
       bank.py serial,reconnect,hangup,timer,sleepy | all | fails completion, unjudged channels markers framing conservation output | (?s)try a longer interval.*: money arrives faster than it is read$
       bank.py tags,minus | all | fails output | points: not one amount for each channel$
-      bank.py outgoing,lost,timer | all | fails channels, unjudged conservation | : wrong sum$
+      bank.py outgoing,lost,timer | all | fails channels, unjudged conservation, maybe framing | : wrong sum$
       bank.py tags | all | fails output | 2 entries for 1 channel
       bank.py reconnect,seldom,slow | all | fails markers | : marker can overtake money$
-      bank.py reconnect,lost | all | fails channels markers | money in flight not recorded;.* marker can overtake money$
+      bank.py reconnect,lost | all | fails channels markers, maybe framing | money in flight not recorded;.* marker can overtake money$
       bank.py suffix,reconnect | all | fails markers framing, maybe conservation | : marker can overtake money; messages not read one by one$
       bank.py onerecv,seldom | all | fails framing, maybe conservation | : messages not read one by one$
       bank.py reconnect,seldom | all | fails markers | : marker can overtake money$
@@ -120,7 +121,7 @@ class MistakesIT {
       bank.py json,hangup | all | unjudged completion channels markers framing conservation output | can't be graded
       bank.py fold | all | fails channels | points: recorded balance changes$
       bank.py fold,list | all | fails channels | points: recorded balance changes$
-      bank.py quiet,lost | all | fails channels | points: money in flight not recorded$
+      bank.py quiet,lost | all | fails channels, maybe framing | : money in flight not recorded$
       pairs.py recv-is-a-message | all | fails framing, maybe conservation | : messages not read one by one$
       """;
 

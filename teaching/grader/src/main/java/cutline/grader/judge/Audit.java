@@ -172,6 +172,18 @@ final class Audit {
             || snapshots.parts().noneMatch(Part::waitedForMoney));
   }
 
+  /**
+   * Whether no snapshot is exact, and a branch may have missed a transfer. That money would still
+   * be missing in the last snapshot, so a right balance or a right sum there clears the branch.
+   */
+  boolean mayHideMisreading() {
+    return exact() == 0
+        && snapshots.complete.reversed().stream()
+            .limit(1)
+            .flatMap(List::stream)
+            .anyMatch(part -> part.difference() != 0 && part.balance != part.rightBalance());
+  }
+
   /** Whether every branch's balance matched its transfers in one of the last snapshots. */
   boolean endsWithRightBalances() {
     return snapshots.complete.reversed().stream()

@@ -15,8 +15,11 @@ import java.util.function.ToLongFunction;
  */
 record Evidence(boolean isEnough, boolean isPlenty, String text) {
 
-  /** The round {@code load} waits for this many transfers, but judges a slower bank on fewer. */
-  private static final int LOAD = 300;
+  /**
+   * The round {@code load} waits for this many transfers. A bank may ignore the interval, so it can
+   * pass with fewer, but then needs a review.
+   */
+  static final int LOAD = 300;
 
   /** In this many snapshots, a race that strikes in one of eight is missed in 1 run of 50. */
   private static final int RACE_SNAPSHOTS = 30;
@@ -32,8 +35,7 @@ record Evidence(boolean isEnough, boolean isPlenty, String text) {
                 .filter(each -> each.type() == type && each.at() < end)
                 .count();
     int complete = snapshots.complete.size();
-    long transfers =
-        complete == 0 ? 0 : snapshots.complete.getLast().stream().flatMap(Part::incoming).count();
+    long transfers = transfers(snapshots);
     long inFlight = snapshots.parts().flatMap(Part::inFlight).count();
     // A sender that waits for acknowledgments never has two messages in a channel.
     boolean waits = count.applyAsLong(Occurrence.Type.ACKNOWLEDGED) > 0 && inFlight > 0;
@@ -77,6 +79,12 @@ record Evidence(boolean isEnough, boolean isPlenty, String text) {
               complete >= RACE_SNAPSHOTS && transfers >= LOAD,
               "transfers: " + transfers);
     };
+  }
+
+  static long transfers(Snapshots snapshots) {
+    return snapshots.complete.isEmpty()
+        ? 0
+        : snapshots.complete.getLast().stream().flatMap(Part::incoming).count();
   }
 
   static boolean reusesConnections(Traffic traffic) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxScore the points of all properties that were tested
  * @param reason why the bank can't be graded, or {@code null} if it can
  * @param review why a person should read the bank's code, or {@code null} if every property was
- *     judged
+ *     judged on enough evidence
  */
 public record Grade(
     String schema,
@@ -63,11 +63,11 @@ public record Grade(
       List<Mark> properties,
       List<Row> rounds,
       List<Finding> mistakes,
+      List<String> reviews,
       List<String> notes) {
     int score = properties.stream().mapToInt(Mark::points).sum();
     int maxScore = properties.stream().mapToInt(mark -> mark.property.points).sum();
     Outcome otherwise = score == maxScore && score > 0 ? Outcome.PASSED : Outcome.NOT_JUDGED;
-    boolean needsReview = properties.stream().anyMatch(mark -> mark.outcome == Outcome.NOT_JUDGED);
     return new Grade(
         "cutline.grade/4",
         mistakes.isEmpty() ? otherwise : Outcome.FAILED,
@@ -77,22 +77,22 @@ public record Grade(
         properties,
         rounds,
         mistakes,
-        needsReview ? "some points weren't judged" : null,
+        reviews.isEmpty() ? null : String.join(" and ", reviews),
         notes);
   }
 
   /** Returns the grade of a bank for which none of these rounds could run. */
   public static Grade ungradable(List<Round> rounds, String reason) {
-    return of(reason, new Results(rounds).grade().properties, List.of(), List.of(), List.of());
+    return new Results(rounds).grade().with(reason, List.of());
   }
 
   /** Returns this grade with one more note. */
   public Grade withNote(String note) {
-    return of(
-        reason,
-        properties,
-        rounds,
-        mistakes,
-        Stream.concat(notes.stream(), Stream.of(note)).toList());
+    return with(reason, Stream.concat(notes.stream(), Stream.of(note)).toList());
+  }
+
+  private Grade with(@Nullable String reason, List<String> notes) {
+    return new Grade(
+        schema, outcome, score, maxScore, reason, properties, rounds, mistakes, review, notes);
   }
 }

@@ -192,7 +192,25 @@ public final class Results {
         marks.add(new Mark(property, doubt == null ? Outcome.PASSED : Outcome.NOT_JUDGED, doubt));
       }
     }
-    return Grade.of(reason, marks, rows, mistakes, List.copyOf(notes));
+    return Grade.of(reason, marks, rows, mistakes, reviews(marks), List.copyOf(notes));
+  }
+
+  /** Returns the reasons to read the bank. They have no commas, because the CSV doesn't quote them. */
+  private List<String> reviews(List<Mark> marks) {
+    List<String> reviews = new ArrayList<>();
+    if (marks.stream().anyMatch(mark -> mark.outcome() == Outcome.NOT_JUDGED)) {
+      reviews.add("some points weren't judged");
+    }
+    RoundResult load = results.get(Round.LOAD);
+    if (load != null && marks.contains(new Mark(Property.CONSERVATION, Outcome.PASSED, null))) {
+      long transfers = Evidence.transfers(load.audit.snapshots);
+      if (transfers < Evidence.LOAD) {
+        reviews.add(
+            "it passed with too little load to show races (%d of %d transfers)"
+                .formatted(transfers, Evidence.LOAD));
+      }
+    }
+    return reviews;
   }
 
   /**
@@ -248,7 +266,10 @@ public final class Results {
               || own.violates(property)
               || areMostFaultsInChannels();
       case MARKERS -> own.audit.mayHideOvertaking() || count(each -> each.audit.mayHideRace) > 0;
-      case FRAMING -> own.shows(Mistake.MONEY_LOST) || own.shows(Mistake.MARKER_REPEATED);
+      case FRAMING ->
+          own.shows(Mistake.MONEY_LOST)
+              || own.shows(Mistake.MARKER_REPEATED)
+              || own.audit.mayHideMisreading();
       case CONSERVATION ->
           own.audit.exact() == 0
               || isLoadSlowed

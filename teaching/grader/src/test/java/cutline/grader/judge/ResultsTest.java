@@ -11,6 +11,8 @@ import cutline.grader.traffic.Route;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ResultsTest {
 
@@ -197,6 +199,39 @@ class ResultsTest {
     bank.returned("A", 1, 960, 0).returned("B", 1, 1_000, 0);
     results.add(bank.result(Round.LOAD));
     assertThat(outcome(Property.MARKERS)).isEqualTo(Outcome.NOT_JUDGED);
+  }
+
+  @Test
+  void aBankThatPassesWithLittleLoadKeepsItsPointsButNeedsAReview() {
+    Results load = new Results(List.of(Round.LOAD));
+    load.add(recording(40).result(Round.LOAD));
+    Grade grade = load.grade().withNote("a note");
+    assertThat(grade.outcome()).isEqualTo(Outcome.PASSED);
+    assertThat(grade.review()).contains("too little load", "1 of 300 transfers");
+  }
+
+  @Test
+  void aBankThatPassesWithEnoughLoadNeedsNoReview() {
+    Script bank = new Script("A", "B");
+    for (int transfer = 0; transfer < 300; transfer++) {
+      bank.arrive(bank.pay("B", "A", 1));
+    }
+    bank.snapshot(1).returned("A", 1, 1_300, 0).returned("B", 1, 700, 0);
+    Results load = new Results(List.of(Round.LOAD));
+    load.add(bank.result(Round.LOAD));
+    assertThat(load.grade().score()).isEqualTo(2);
+    assertThat(load.grade().review()).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, NOT_JUDGED", "1007, PASSED", "1047, PASSED"})
+  void framingNeedsARightBalanceOrARightSum(long balance, Outcome framing) {
+    Script bank = new Script("A", "B").had(Occurrence.Type.SPLIT).had(Occurrence.Type.JOINED);
+    bank.arrive(bank.pay("B", "A", 7)).snapshot(1, bank.pay("B", "A", 40));
+    bank.returned("A", 1, balance, 0).returned("B", 1, 953, 0);
+    results.add(recording(0).result(Round.LATE));
+    results.add(bank.result(Round.SEGMENTS));
+    assertThat(outcome(Property.FRAMING)).isEqualTo(framing);
   }
 
   @Test
