@@ -34,18 +34,16 @@ class GradeIT {
             "--gradescope=" + results);
     assertThat(result.out())
         .contains(
-            "\"score\":0,\"maxScore\":5",
-            "\"property\":\"completion\",\"outcome\":\"failed\"",
-            "no config");
-    assertThat(results).content().contains("\"status\":\"failed\"");
-    assertThat(result.exitCode()).isEqualTo(ExitCode.INCONSISTENT);
+"\"outcome\":\"not-judged\",\"score\"", "exit code 3: no config");
+    assertThat(results).content().contains("no config").doesNotContain("status");
+    assertThat(result.exitCode()).isEqualTo(ExitCode.INCOMPLETE);
   }
 
   @Test
-  void aBranchThatNeverListensFails() {
+  void aBranchThatNeverListensCannotBeGraded() {
     CommandResult result =
         CommandResult.run("grade", "--branch=sleep 600", "--round=load", "--timeout=1s");
-    assertThat(result.out()).contains("branch1 accepts no connections");
+    assertThat(result.out()).contains("can't be graded", "branch1 accepts no connections");
   }
 
   @Test

@@ -75,7 +75,8 @@ public record ClassGrader(
               settings, isSandboxed ? new Sandbox(folder, readable, hidden) : null, limits);
       tasks.add(() -> mark(job, folder, output, line -> progress.accept(label + line)));
     }
-    List<String> rows = new ArrayList<>(List.of(Report.csvHeader()));
+    // Without a byte order mark, Excel doesn't read the file as UTF-8.
+    List<String> rows = new ArrayList<>(List.of("\uFEFF" + Report.csvHeader()));
     try (ExecutorService pool = Executors.newFixedThreadPool(jobs)) {
       for (Future<String> row : pool.invokeAll(tasks)) {
         rows.add(row.resultNow());

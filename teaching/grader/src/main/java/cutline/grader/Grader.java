@@ -51,7 +51,6 @@ public final class Grader {
       RoundResult result = run(round, false);
       if (hasStarted
           && !result.hasOpened()
-          && !result.isUngradable()
           && round == settings.rounds().getFirst()) {
         // Some controllers need a line break at the end of their file, and others can't handle one.
         fileEnd = "\n";

@@ -35,6 +35,7 @@ final class RoundRun implements AutoCloseable {
   private final Round round;
   private final Settings settings;
   private final @Nullable Sandbox sandbox;
+  private final Path directory;
   private final Path file;
   private final Map<String, BranchPort> ports = new LinkedHashMap<>();
   private final Map<String, SocketChannel> connections = new TreeMap<>();
@@ -45,6 +46,7 @@ final class RoundRun implements AutoCloseable {
     this.round = round;
     this.settings = settings;
     this.sandbox = sandbox;
+    this.directory = sandbox == null ? Path.of("").toAbsolutePath() : sandbox.submission();
     this.file = Files.createTempFile("branches", ".txt");
     file.toFile().setReadable(true, false); // The programs may run as another user.
   }
@@ -110,7 +112,6 @@ final class RoundRun implements AutoCloseable {
                     .formatted(
                         name, network.host(name).getHostAddress(), network.port(CONTROLLER, name)))
             .collect(Collectors.joining("\n", "", fileEnd)));
-    Path directory = sandbox == null ? Path.of("").toAbsolutePath() : sandbox.submission();
     start(
         CONTROLLER,
         StudentProgram.withFile(
@@ -139,7 +140,8 @@ final class RoundRun implements AutoCloseable {
   private void start(String name, String command) throws IOException {
     ProcessBuilder process =
         sandbox == null ? StudentProgram.shell(command) : sandbox.program(command, file);
-    programs.add(new StudentProgram(name, process, () -> proxy == null ? 0 : proxy.now()));
+    String defect = StudentProgram.defect(command, directory);
+    programs.add(new StudentProgram(name, process, defect, () -> proxy == null ? 0 : proxy.now()));
   }
 
   private RoundResult judge(Traffic traffic) {

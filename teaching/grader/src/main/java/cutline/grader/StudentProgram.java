@@ -3,9 +3,14 @@ package cutline.grader;
 import cutline.grader.traffic.Program;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A program of the student's bank, with all processes that it starts. */
@@ -37,7 +42,11 @@ final class StudentProgram implements AutoCloseable {
 
   private static final boolean IS_WINDOWS = File.separatorChar == '\\';
 
+  /** A program in the bank's folder that a command runs directly, such as {@code ./branch}. */
+  private static final Pattern OWN_PROGRAM = Pattern.compile("(?:^|[;&])\\s*(\\./[\\w./-]+)");
+
   private final String name;
+  private final @Nullable String defect;
   private final Process process;
   private final boolean hasScript;
   private final Output output;
@@ -45,9 +54,11 @@ final class StudentProgram implements AutoCloseable {
   private volatile Program.@Nullable Exit exit;
 
   /** {@code clock} returns the round's time in milliseconds. */
-  StudentProgram(String name, ProcessBuilder builder, LongSupplier clock) throws IOException {
+  StudentProgram(String name, ProcessBuilder builder, @Nullable String defect, LongSupplier clock)
+      throws IOException {
     builder.environment().put("PYTHONUNBUFFERED", "1");
     this.name = name;
+    this.defect = defect;
     this.hasScript = builder.command().contains(SCRIPT);
     this.process = builder.start();
     this.output = new Output(process.getInputStream());
@@ -81,11 +92,37 @@ final class StudentProgram implements AutoCloseable {
         : command.replace("{file}", "/..".repeat(directory.getNameCount()) + file);
   }
 
+  /**
+   * Returns what is wrong with a command's script if it was saved on Windows, or else {@code null}.
+   * The shell would only say that the script is "not found", or nothing at all.
+   */
+  static @Nullable String defect(String command, Path directory) throws IOException {
+    for (MatchResult program : OWN_PROGRAM.matcher(command).results().toList()) {
+      Path file = directory.resolve(program.group(1));
+      if (Files.isRegularFile(file) && Files.isReadable(file)) {
+        try (InputStream in = Files.newInputStream(file)) {
+          String start = new String(in.readNBytes(256), StandardCharsets.UTF_8);
+          if (start.matches("(?s)(\uFEFF|[^\n\0]*\r\n).*")) {
+            return "%s has %s; convert it with dos2unix"
+                .formatted(
+                    program.group(1),
+                    start.contains("\r\n") ? "Windows' line ends" : "a byte order mark");
+          }
+        }
+      }
+    }
+    return null;
+  }
+
   Program state() {
     Program.Exit end = exit;
     List<String> lines = errors.lastLines();
     return new Program(
-        name, end, output.start(), lines.isEmpty() && end != null ? output.lastLines() : lines);
+        name,
+        end,
+        output.start(),
+        lines.isEmpty() && end != null ? output.lastLines() : lines,
+        defect);
   }
 
   @Override

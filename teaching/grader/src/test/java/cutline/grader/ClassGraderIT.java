@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,7 +66,7 @@ class ClassGraderIT {
     submit("slow one", sleep);
     assertThat(grade(false, Duration.ofSeconds(2), List.of(), Round.LATE))
         .containsExactly(
-            "submission,outcome,score,completion,channels,markers,framing,conservation,output,summary,review",
+            "\uFEFFsubmission,outcome,score,completion,channels,markers,framing,conservation,output,summary,review",
             "\"slow one\",not-judged,,"
                 + "not-judged,".repeat(6)
                 + "\"not judged. grading took too long;"
@@ -99,7 +100,7 @@ class ClassGraderIT {
     }
     assertThat(directory.resolve("marks/spy.txt"))
         .content()
-        .contains("| finished")
+        .contains(": finished)")
         .doesNotContain("ESCAPED");
     assertThat(directory.resolve("marks/planted")).doesNotExist();
     assertThat(directory.resolve("submissions/spy/own")).doesNotExist();
@@ -128,13 +129,36 @@ class ClassGraderIT {
     assertThat(grade(true, DEADLINE, List.of(directory.resolve("bank.py")), rounds))
         .map(row -> String.join(" ", List.of(row.split(",", 4)).subList(0, 3)))
         .endsWith(
-            "\"forge\" failed 0",
+            "\"forge\" not-judged ",
             "\"link\" not-judged ",
             "\"not-executable\" not-judged ",
-            "\"tamper\" failed 0",
+            "\"tamper\" not-judged ",
             "\"two-arguments\" passed " + fullScore);
     assertThat(directory.resolve("canary.txt")).doesNotExist();
     assertThat(directory.resolve("submissions/not-executable/cutline-report.txt")).doesNotExist();
+  }
+
+  @Test
+  void aSubmissionThatCannotBeStartedHasItsCauseAndNoScore() throws Exception {
+    Map<String, String> scripts =
+        Map.of(
+            "a", "#!/bin/sh\r\nsleep 600\r\n",
+            "b", "sleep 600\r\n",
+            "c", "\uFEFF#!/usr/bin/env python3\nprint()\n",
+            "d", "#!/bin/sh\necho no module named protobuf >&2; exit 1\n");
+    for (Map.Entry<String, String> script : scripts.entrySet()) {
+      String name = script.getKey();
+      submit(name, "");
+      Files.writeString(directory.resolve("submissions/" + name + "/branch"), script.getValue());
+    }
+    List<String> rows = grade(false, DEADLINE, List.of(), Round.LATE);
+    assertThat(rows.subList(1, rows.size()))
+        .allSatisfy(row -> assertThat(row).contains("\",not-judged,,", "can't be started"))
+        .satisfiesExactly(
+            row -> assertThat(row).contains("./branch has Windows' line ends"),
+            row -> assertThat(row).contains("./branch has Windows' line ends"),
+            row -> assertThat(row).contains("./branch has a byte order mark"),
+            row -> assertThat(row).contains("no module named protobuf").doesNotContain("dos2unix"));
   }
 
   @Test

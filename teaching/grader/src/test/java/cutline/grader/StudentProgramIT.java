@@ -30,7 +30,7 @@ class StudentProgramIT {
   }
 
   private static StudentProgram start(String command) throws IOException {
-    return new StudentProgram("branch1", StudentProgram.shell(command), () -> 0);
+    return new StudentProgram("branch1", StudentProgram.shell(command), null, () -> 0);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package cutline.grader.judge;
 
 import static cutline.grader.traffic.Route.CONTROLLER;
+import static java.util.Objects.requireNonNullElse;
 
 import cutline.grader.traffic.BankMessage.Kind;
 import cutline.grader.traffic.Program;
@@ -20,9 +21,6 @@ final class Gradability {
   /** This many bytes on a route are more than a name or a greeting. */
   private static final int MAX_UNKNOWN = 32;
 
-  /** A shell's exit codes for a program that isn't executable, or doesn't exist. */
-  private static final List<Integer> NOT_STARTED = List.of(126, 127);
-
   private Gradability() {}
 
   /** Returns why the bank can't be graded, given the {@code faults} that it seems to have. */
@@ -30,15 +28,8 @@ final class Gradability {
       Round round, Audit audit, List<Program> programs, List<Fault> faults) {
     Traffic traffic = audit.snapshots.traffic;
     if (traffic.sent(Kind.INIT_BRANCH).isEmpty()) {
-      for (Program program : programs) {
-        Program.Exit exit = program.exit();
-        if (exit != null && NOT_STARTED.contains(exit.code())) {
-          return Optional.of(
-              "%s can't be started (%s); check that the program builds, exists and is executable"
-                  .formatted(program.name(), String.join(" ", program.lastLines())));
-        }
-      }
-      return unreadable(traffic, "InitBranch", MAX_UNKNOWN, _ -> true);
+      return unreadable(traffic, "InitBranch", MAX_UNKNOWN, _ -> true)
+          .or(() -> notStarted(programs, faults));
     }
     if (faults.isEmpty()) {
       return Optional.empty();
@@ -68,6 +59,32 @@ final class Gradability {
       }
       return unreadable(
           traffic, "ReturnSnapshot", MAX_UNKNOWN / 4, route -> route.to().equals(CONTROLLER));
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * A bank that stops before its first {@code InitBranch} has shown nothing that could be marked.
+   */
+  private static Optional<String> notStarted(List<Program> programs, List<Fault> faults) {
+    for (Fault fault : faults) {
+      String advice =
+          switch (fault.mistake()) {
+            case ENDED -> "check that the program builds, exists and is executable";
+            case NOT_LISTENING -> "check that it listens on {port}, or try a longer --timeout";
+            default -> null;
+          };
+      for (Program program : programs) {
+        if (advice != null && program.name().equals(fault.program())) {
+          String output = String.join(" ", program.lastLines());
+          return Optional.of(
+              "%s can't be started (%s); %s"
+                  .formatted(
+                      program.name(),
+                      fault.sentence() + (output.isEmpty() ? "" : ": " + output),
+                      requireNonNullElse(program.defect(), advice)));
+        }
+      }
     }
     return Optional.empty();
   }

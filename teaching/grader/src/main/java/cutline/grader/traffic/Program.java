@@ -10,8 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param output the start of its standard output
  * @param lastLines the end of its error output, without control characters. If the program has
  *     ended without any, the end of its standard output.
+ * @param defect what keeps the program's script from running, and what to do; {@code null} if
+ *     nothing is known
  */
-public record Program(String name, @Nullable Exit exit, String output, List<String> lastLines) {
+public record Program(
+    String name,
+    @Nullable Exit exit,
+    String output,
+    List<String> lastLines,
+    @Nullable String defect) {
 
   /** When a program ended, and with which exit code. */
   public record Exit(long at, int code) {}

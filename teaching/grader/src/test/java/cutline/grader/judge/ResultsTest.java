@@ -103,7 +103,7 @@ class ResultsTest {
   @Test
   void aTimeoutDoesNotExcuseAMiscount() {
     Script bank = recording(0);
-    bank.programs.add(new Program("A", null, "", List.of("accept: timed out")));
+    bank.programs.add(new Program("A", null, "", List.of("accept: timed out"), null));
     assertThat(bank.result(Round.LATE).faults).isNotEmpty();
   }
 
@@ -268,7 +268,7 @@ class ResultsTest {
   @Test
   void aTimeoutIsTheBanksFaultOnlyIfNothingWasDelayed() {
     Script bank = stuck();
-    bank.programs.add(new Program("A", null, "", List.of("TimeoutError: timed out")));
+    bank.programs.add(new Program("A", null, "", List.of("TimeoutError: timed out"), null));
     assertThat(bank.result(Round.LATE).doubt()).get().asString().contains("gave up");
     assertThat(bank.result(Round.UNDISTURBED).faults).isNotEmpty();
   }
@@ -307,5 +307,6 @@ class ResultsTest {
   void whatWasCheckedBeforeACrashStillCounts() {
     results.add(recording(40).end(Route.CONTROLLER, 1).result(Round.LATE));
     assertThat(summary()).startsWith("3 of 10 points").contains("program ends");
+    assertThat(new Report(results.grade()).gradescope()).contains("\"status\":\"failed\"");
   }
 }

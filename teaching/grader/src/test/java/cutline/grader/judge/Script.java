@@ -70,7 +70,7 @@ final class Script {
   }
 
   Script end(String program, int code) {
-    programs.add(new Program(program, new Program.Exit(now++, code), "", List.of("bye")));
+    programs.add(new Program(program, new Program.Exit(now++, code), "", List.of("bye"), null));
     return this;
   }
 
