@@ -66,6 +66,7 @@ class AssignmentIT {
     CommandResult grade =
         CommandResult.run(
             "grade",
+            "--no-sandbox",
             "--ordered-channels",
             "--branch",
             program + "branch {name} {port} {interval}",

@@ -8,8 +8,8 @@ import cutline.cli.web.WebOptions;
 import cutline.console.Console;
 import cutline.console.ConsoleAddress;
 import cutline.console.web.AccessKeys;
+import cutline.grader.BankGrader;
 import cutline.grader.ClassGrader;
-import cutline.grader.Grader;
 import cutline.grader.Report;
 import cutline.grader.Settings;
 import cutline.grader.judge.Results;
@@ -38,8 +38,8 @@ import picocli.CommandLine.Spec;
     name = "grade",
     description = {
       "Runs a student's bank, and finds its mistakes.",
-      "The bank can be written in any language. Without FOLDER, it runs in the current "
-          + "directory, with all your rights."
+      "The bank can be written in any language. Without FOLDER, it is in the current "
+          + "directory, and runs in a sandbox if this machine has one."
     },
     mixinStandardHelpOptions = true)
 public final class GradeCommand implements Callable<Integer> {
@@ -118,7 +118,7 @@ public final class GradeCommand implements Callable<Integer> {
 
   @Option(
       names = "--no-sandbox",
-      description = "Grade a class without a sandbox. Submissions can then change files and marks.")
+      description = "Grade without a sandbox. Submissions can then change files and marks.")
   private boolean noSandbox;
 
   @Mixin private WebOptions web = new WebOptions();
@@ -156,7 +156,7 @@ public final class GradeCommand implements Callable<Integer> {
   }
 
   private void checkOptions() {
-    List<String> forClass = List.of("--output", "--jobs", "--deadline", "--share", "--no-sandbox");
+    List<String> forClass = List.of("--output", "--jobs", "--deadline");
     List<String> forOne = List.of("--json", "--gradescope", "--open", "--web");
     for (String option : submissions == null ? forClass : forOne) {
       if (spec.commandLine().getParseResult().hasMatchedOption(option)
@@ -177,16 +177,18 @@ public final class GradeCommand implements Callable<Integer> {
   private int gradeOne(Settings settings) throws Exception {
     List<Round> rounds = settings.rounds();
     Set<Round> started = new HashSet<>();
-    Results results =
-        new Grader(settings)
-            .grade((next, _) ->
-                System.err.printf(
-                    "round %d of %d: %s%s%n",
-                    rounds.indexOf(next) + 1,
-                    rounds.size(),
-                    next.title,
-                    started.add(next) ? "" : " (again, to rule out bad luck)"));
-    Report report = new Report(results.grade());
+    BankGrader.Graded graded =
+        new BankGrader(settings, !noSandbox, shared)
+            .grade(
+                next ->
+                    System.err.printf(
+                        "round %d of %d: %s%s%n",
+                        rounds.indexOf(next) + 1,
+                        rounds.size(),
+                        next.title,
+                        started.add(next) ? "" : " (again, to rule out bad luck)"),
+                System.err::println);
+    Report report = new Report(graded.grade());
     Colors colors = Colors.chosen(spec);
     String text = String.join(System.lineSeparator(), report.lines());
     System.out.println(
@@ -194,7 +196,10 @@ public final class GradeCommand implements Callable<Integer> {
     if (gradescope != null) {
       Files.writeString(gradescope, report.gradescope());
     }
-    web.serve((address, keys) -> console(address, keys, results.picture()));
+    Results.Picture picture = graded.picture();
+    if (picture != null) {
+      web.serve((address, keys) -> console(address, keys, picture));
+    }
     return switch (report.grade().outcome()) {
       case PASSED -> ExitCode.OK;
       case FAILED -> ExitCode.INCONSISTENT;

@@ -1,10 +1,16 @@
 package cutline.cli.grade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import cutline.cli.command.ExitCode;
 import cutline.cli.testing.CommandResult;
+import cutline.cli.testing.Program;
+import cutline.testing.Prerequisite;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +23,8 @@ class GradeIT {
 
   @Test
   void aMissingProgramCannotBeGraded() {
-    CommandResult result = CommandResult.run("grade", "--branch", "./no-such-program");
+    CommandResult result =
+        CommandResult.run("grade", "--no-sandbox", "--branch", "./no-such-program");
     assertThat(result.out()).contains("can't be graded", "no-such-program", "cutline check");
     assertThat(result.exitCode()).isEqualTo(ExitCode.INCOMPLETE);
   }
@@ -28,13 +35,13 @@ class GradeIT {
     CommandResult result =
         CommandResult.run(
             "grade",
+            "--no-sandbox",
             "--branch=echo no config; exit 3",
             "--round=late",
             "--json",
             "--gradescope=" + results);
     assertThat(result.out())
-        .contains(
-"\"outcome\":\"not-judged\",\"score\"", "exit code 3: no config");
+        .contains("\"outcome\":\"not-judged\",\"score\"", "exit code 3: no config");
     assertThat(results).content().contains("no config").doesNotContain("status");
     assertThat(result.exitCode()).isEqualTo(ExitCode.INCOMPLETE);
   }
@@ -42,8 +49,52 @@ class GradeIT {
   @Test
   void aBranchThatNeverListensCannotBeGraded() {
     CommandResult result =
-        CommandResult.run("grade", "--branch=sleep 600", "--round=load", "--timeout=1s");
+        CommandResult.run(
+            "grade", "--no-sandbox", "--branch=sleep 600", "--round=load", "--timeout=1s");
     assertThat(result.out()).contains("can't be graded", "branch1 accepts no connections");
+  }
+
+  @Test
+  @Tag("root")
+  void oneBankCannotDeleteTheMarksButStillGetsItsPicture() throws Exception {
+    Prerequisite.program("bwrap", "bubblewrap");
+    Prerequisite.program("ip", "iproute2");
+    Prerequisite.program("python3", "python3");
+    Path bank = Path.of("../teaching/grader/src/test/resources/bank.py").toRealPath();
+    String program = "rm -f ../marks.csv; exec python3 '%s' lost ".formatted(bank);
+    Path marks = Files.createFile(directory.resolve("marks.csv"));
+    try (Program grade =
+        Program.start(
+            Files.createDirectory(directory.resolve("student")),
+            "grade",
+            "--round=late",
+            "--share=" + bank,
+            "--branch=" + program + "branch {name} {port} {interval}",
+            "--controller=" + program + "controller {total} {file}",
+            "--web=:0")) {
+      await()
+          .atMost(Duration.ofMinutes(10))
+          .until(() -> grade.err().contains("Press Ctrl-C to stop.") || !grade.process().isAlive());
+      assertThat(marks).exists();
+      assertThat(grade.out()).last().asString().endsWith("money in flight not recorded");
+      assertThat(grade.err()).anyMatch(line -> line.matches("Snapshot .*&t=\\d+#space-time"));
+      assertThat(grade.signal("INT").exitCode()).isEqualTo(ExitCode.INCONSISTENT);
+    }
+  }
+
+  @Test
+  void oneBankRunsWithAWarningWhereTheSandboxDoesNotWork() throws Exception {
+    Path bwrap = Files.writeString(directory.resolve("bwrap"), "echo no namespaces; exit 1\n");
+    assertThat(bwrap.toFile().setExecutable(true)).isTrue();
+    try (Program grade =
+        Program.start(
+            directory,
+            Map.of("PATH", directory + ":" + System.getenv("PATH")),
+            Program.command("grade", "--round=late", "--branch=touch ran"))) {
+      assertThat(grade.exitCode()).isEqualTo(ExitCode.INCOMPLETE);
+      assertThat(grade.err().getFirst()).contains("with all your rights", "no namespaces");
+    }
+    assertThat(directory.resolve("ran")).exists();
   }
 
   @Test

@@ -40,16 +40,20 @@ public record ClassGrader(
       throws IOException, InterruptedException {
     List<Path> folders = folders(submissions);
     if (isSandboxed) {
-      Sandbox.check();
+      try {
+        Sandbox.check();
+      } catch (IOException e) {
+        throw new IOException(
+            "the submissions can't be isolated (%s); %s, or add --no-sandbox if you trust them with your files and the marks"
+                .formatted(e.getMessage(), Sandbox.ADVICE),
+            e);
+      }
     }
     if (output.toFile().getCanonicalFile().toPath().startsWith(submissions.toRealPath())) {
       throw new IOException(
           "%s is among the submissions; choose another folder with --output".formatted(output));
     }
-    List<Path> readable = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"))));
-    for (Path path : shared) {
-      readable.add(path.toRealPath());
-    }
+    List<Path> readable = Sandbox.readable(shared);
     List<Path> hidden =
         List.of(Files.createDirectories(output).toRealPath(), submissions.toRealPath());
     Path marks = output.resolve("marks.csv");
@@ -114,10 +118,11 @@ public record ClassGrader(
                   ? Grade.ungradable(
                       settings.rounds(), "it is a file or a link; unpack or copy it into a folder")
                   : Worker.grade(
-                      job,
-                      folder,
-                      deadline,
-                      round -> progress.accept("round \"%s\"".formatted(round.title))));
+                          job,
+                          folder,
+                          deadline,
+                          round -> progress.accept("round \"%s\"".formatted(round.title)))
+                      .grade());
       Files.write(output.resolve(name + ".txt"), report.lines());
       Files.writeString(output.resolve(name + ".json"), report.json() + "\n");
     } catch (InvalidPathException e) {

@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Grades one bank, round by round. */
-public final class Grader {
+final class Grader {
 
   /**
    * The least interval, in milliseconds, for a bank that connects for each message. A busy proxy
@@ -28,7 +28,7 @@ public final class Grader {
   private String fileEnd = "";
 
   /** The bank's programs will run in the current directory, with all of the user's rights. */
-  public Grader(Settings settings) {
+  Grader(Settings settings) {
     this(settings, null);
   }
 
@@ -43,15 +43,13 @@ public final class Grader {
    * @param progress is called before each round, with the grade so far
    * @throws IOException if Cutline can't open a port, write a temporary file or start a shell
    */
-  public Results grade(BiConsumer<Round, Grade> progress) throws IOException, InterruptedException {
+  Results grade(BiConsumer<Round, Grade> progress) throws IOException, InterruptedException {
     Results results = new Results(settings.rounds());
     boolean hasMarkers = false;
     for (Round round : settings.rounds()) {
       progress.accept(round, results.grade());
       RoundResult result = run(round, false);
-      if (hasStarted
-          && !result.hasOpened()
-          && round == settings.rounds().getFirst()) {
+      if (hasStarted && !result.hasOpened() && round == settings.rounds().getFirst()) {
         // Some controllers need a line break at the end of their file, and others can't handle one.
         fileEnd = "\n";
         RoundResult retry = run(round, false);

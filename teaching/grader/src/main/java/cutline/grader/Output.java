@@ -21,14 +21,19 @@ final class Output {
   private volatile String end = "";
 
   Output(InputStream stream) {
-    this.reader = Thread.ofPlatform().daemon().start(() -> read(stream));
+    this(stream, MAX_START);
   }
 
-  private void read(InputStream stream) {
+  /** Keeps the first {@code maxStart} bytes as the start. */
+  Output(InputStream stream, int maxStart) {
+    this.reader = Thread.ofPlatform().daemon().start(() -> read(stream, maxStart));
+  }
+
+  private void read(InputStream stream, int maxStart) {
     byte[] buffer = new byte[8_192];
     try (stream) {
       for (int length = stream.read(buffer); length >= 0; length = stream.read(buffer)) {
-        start.write(buffer, 0, Math.min(length, MAX_START - start.size()));
+        start.write(buffer, 0, Math.min(length, maxStart - start.size()));
         String text = end + new String(buffer, 0, length, UTF_8);
         end = text.substring(Math.max(0, text.length() - MAX_END));
       }

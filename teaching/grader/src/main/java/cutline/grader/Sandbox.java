@@ -19,7 +19,9 @@ import java.util.stream.Stream;
 record Sandbox(Path submission, List<Path> shared, List<Path> hidden) {
 
   static final String SCRATCH = "/dev/shm";
+  static final String ADVICE = "install bubblewrap 0.8 or later and iproute2 on Linux";
 
+  private static final Path JDK = Path.of(System.getProperty("java.home"));
   private static final String COPY = SCRATCH + "/submission";
   private static final String TMPFS = "--size " + (1 << 29) + " --tmpfs ";
   private static final String NOBODY = "65534";
@@ -91,23 +93,31 @@ record Sandbox(Path submission, List<Path> shared, List<Path> hidden) {
 
   /** Throws if this machine can't run both layers. */
   static void check() throws IOException, InterruptedException {
-    try {
-      execute(
-          Stream.of(words(OUTER), route(), inner(), words(SHELL + " true"))
-              .flatMap(List::stream)
-              .toList());
-    } catch (IOException e) {
-      throw new IOException(
-          ("the submissions can't be isolated (%s); install bubblewrap 0.8 or later and iproute2 on "
-                  + "Linux, or add --no-sandbox if you trust them with your files and the marks")
-              .formatted(e.getMessage()),
-          e);
+    execute(
+        Stream.of(words(OUTER), route(), inner(), words(SHELL + " true"))
+            .flatMap(List::stream)
+            .toList());
+  }
+
+  /** Returns Cutline's JDK and these files, as a value for {@link #shared}. */
+  static List<Path> readable(List<Path> files) throws IOException {
+    List<Path> readable = new ArrayList<>(List.of(JDK));
+    for (Path file : files) {
+      readable.add(file.toRealPath());
     }
+    return readable;
   }
 
   /** Copies the submission, without following links. Call this in the outer layer. */
   void prepare() throws IOException, InterruptedException {
-    execute(List.of("cp", "-RP", "--preserve=timestamps", submission.toString(), COPY));
+    try {
+      execute(List.of("cp", "-RPx", "--preserve=timestamps", submission.toString(), COPY));
+    } catch (IOException e) {
+      throw new IOException(
+          "%s can't be copied into the sandbox (%s); the bank needs a readable folder of at most 512 MiB"
+              .formatted(submission, e.getMessage()),
+          e);
+    }
     execute(List.of("chmod", "-R", "u+w", COPY));
     if (isRoot()) {
       execute(List.of("chown", "-RhP", NOBODY + ":" + NOBODY, COPY));
@@ -115,7 +125,9 @@ record Sandbox(Path submission, List<Path> shared, List<Path> hidden) {
   }
 
   static void execute(List<String> command) throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    // In the submission's folder, a PATH with "." would run its programs outside the sandbox.
+    Process process =
+        new ProcessBuilder(command).directory(new File("/")).redirectErrorStream(true).start();
     Output output = new Output(process.getInputStream());
     if (process.waitFor() != 0) {
       output.awaitEnd();
@@ -135,6 +147,8 @@ record Sandbox(Path submission, List<Path> shared, List<Path> hidden) {
     command.add(shellCommand);
     ProcessBuilder process = new ProcessBuilder(command).redirectInput(new File("/dev/null"));
     process.environment().keySet().retainAll(VARIABLES);
+    // The PATH may reach the JDK only through a link in the user's home, which is hidden.
+    process.environment().computeIfPresent("PATH", (_, path) -> path + ":" + JDK.resolve("bin"));
     return process;
   }
 }

@@ -1,7 +1,9 @@
 package cutline.grader;
 
+import cutline.grader.BankGrader.Graded;
 import cutline.grader.judge.Grade;
 import cutline.grader.judge.Results;
+import cutline.grader.judge.Results.Picture;
 import cutline.grader.traffic.Round;
 import java.io.File;
 import java.io.IOException;
@@ -17,11 +19,13 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Grades one submission of a class in a process of its own, because the proxy must be in the
- * submission's network. The grade returns through a pipe that the sandbox hides from the
- * submission.
+ * Grades one submission in a process of its own, because the proxy must be in the submission's
+ * network. The grade returns through a pipe that the sandbox hides from the submission.
  */
 final class Worker {
+
+  /** In bytes. The picture of a round under load takes megabytes. */
+  private static final int MAX_UPDATES = 64 << 20;
 
   private static final JsonMapper JSON = new JsonMapper();
   private static final List<String> FLAGS =
@@ -38,7 +42,7 @@ final class Worker {
   record Job(Settings settings, @Nullable Sandbox sandbox, List<String> limits) {}
 
   /** The grade so far, and the round that runs next; {@code null} if the grade is final. */
-  private record Update(@Nullable Round next, Grade grade) {}
+  private record Update(@Nullable Round next, Grade grade, @Nullable Picture picture) {}
 
   private Worker() {}
 
@@ -48,28 +52,30 @@ final class Worker {
       if (job.sandbox != null) {
         job.sandbox.prepare();
       }
-      print(null, new Grader(job.settings, job.sandbox).grade(Worker::print).grade());
+      Results results =
+          new Grader(job.settings, job.sandbox).grade((next, grade) -> print(next, grade, null));
+      print(null, results.grade(), results.picture());
     } catch (IOException e) {
       print(
           null,
-          Grade.ungradable(
-              job.settings.rounds(), Report.printable(String.valueOf(e.getMessage()))));
+          Grade.ungradable(job.settings.rounds(), Report.printable(String.valueOf(e.getMessage()))),
+          null);
     }
   }
 
-  private static void print(@Nullable Round next, Grade grade) {
-    System.out.println(JSON.writeValueAsString(new Update(next, grade)));
+  private static void print(@Nullable Round next, Grade grade, @Nullable Picture picture) {
+    System.out.println(JSON.writeValueAsString(new Update(next, grade, picture)));
   }
 
   /** Grades {@code folder}. If it misses the deadline, its finished rounds still count. */
-  static Grade grade(Job job, Path folder, Duration deadline, Consumer<Round> progress)
+  static Graded grade(Job job, Path folder, Duration deadline, Consumer<Round> progress)
       throws IOException, InterruptedException {
     // In the submission's folder, a PATH with "." would run its programs outside the sandbox.
     File directory = job.sandbox == null ? folder.toFile() : new File("/");
     Process process = new ProcessBuilder(command(job)).directory(directory).start();
     try {
       Output errors = new Output(process.getErrorStream());
-      Output updates = new Output(process.getInputStream());
+      Output updates = new Output(process.getInputStream(), MAX_UPDATES);
       JSON.writeValue(process.getOutputStream(), job);
       Grade grade = new Results(job.settings.rounds()).grade();
       int read = 0;
@@ -84,17 +90,19 @@ final class Worker {
           Update update = JSON.readValue(lines[read++], Update.class);
           grade = update.grade;
           if (update.next == null) {
-            return grade;
+            return new Graded(grade, update.picture);
           }
           progress.accept(update.next);
         }
         if (hasEnded) {
-          return grade.withNote(
-              "the grader ended with exit code %d; grade this submission again. %s"
-                  .formatted(process.exitValue(), String.join(" ", errors.lastLines())));
+          return new Graded(
+              grade.withNote(
+                  "the grader ended with exit code %d; grade this submission again. %s"
+                      .formatted(process.exitValue(), String.join(" ", errors.lastLines()))),
+              null);
         }
       }
-      return grade.withNote("grading took too long; try a longer --deadline");
+      return new Graded(grade.withNote("grading took too long; try a longer --deadline"), null);
     } catch (JacksonException e) {
       throw new IOException("the grader's answer was damaged; grade this submission again", e);
     } finally {

@@ -1,6 +1,7 @@
 /**
  * Grades solutions of the bank assignment: runs their programs, and reports the results. Start with
- * {@link cutline.grader.Grader} for one bank, or {@link cutline.grader.ClassGrader} for a class.
+ * {@link cutline.grader.BankGrader} for one bank, or {@link cutline.grader.ClassGrader} for a
+ * class.
  */
 @NullMarked
 package cutline.grader;

@@ -3,7 +3,9 @@ package cutline.grader.judge;
 import cutline.grader.judge.Grade.Finding;
 import cutline.grader.judge.Grade.Mark;
 import cutline.grader.judge.Grade.Row;
+import cutline.grader.traffic.Event;
 import cutline.grader.traffic.Round;
+import cutline.grader.traffic.Traffic;
 import cutline.trace.EventLog;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,8 +22,22 @@ import java.util.stream.Stream;
 /** Combines the results of a bank's rounds. */
 public final class Results {
 
-  /** A round, and the snapshot to show from it. */
-  public record Picture(Round round, long snapshot, EventLog log) {}
+  /** A round's messages until {@code now}, and the snapshot to show from it. */
+  public record Picture(
+      Round round, long snapshot, List<String> branches, List<Event> events, long now) {
+
+    static Picture of(RoundResult result, long snapshot) {
+      Traffic traffic = result.audit.snapshots.traffic;
+      return new Picture(
+          result.round, snapshot, traffic.branches(), traffic.events(), traffic.now());
+    }
+
+    public EventLog log() {
+      Traffic traffic =
+          new Traffic(branches, events, List.of(), now, Map.of(), Map.of(), Set.of(), false, false);
+      return BankLog.of(new Audit(new Snapshots(traffic), false), snapshot);
+    }
+  }
 
   private final List<Round> rounds;
   private final Map<Round, RoundResult> results = new EnumMap<>(Round.class);
@@ -195,7 +211,9 @@ public final class Results {
     return Grade.of(reason, marks, rows, mistakes, reviews(marks), List.copyOf(notes));
   }
 
-  /** Returns the reasons to read the bank. They have no commas, because the CSV doesn't quote them. */
+  /**
+   * Returns the reasons to read the bank. They have no commas, because the CSV doesn't quote them.
+   */
   private List<String> reviews(List<Mark> marks) {
     List<String> reviews = new ArrayList<>();
     if (marks.stream().anyMatch(mark -> mark.outcome() == Outcome.NOT_JUDGED)) {
@@ -336,13 +354,13 @@ public final class Results {
         for (Fault fault : faults(result)) {
           Long snapshot = fault.snapshot();
           if (fault.mistake() == finding.mistake() && snapshot != null) {
-            return new Picture(result.round, snapshot, BankLog.of(result.audit, snapshot));
+            return Picture.of(result, snapshot);
           }
         }
       }
     }
     RoundResult example = results.getOrDefault(Round.LATE, results.values().iterator().next());
     long snapshot = example.audit.snapshots.withMoneyInFlight().stream().findFirst().orElse(1L);
-    return new Picture(example.round, snapshot, BankLog.of(example.audit, snapshot));
+    return Picture.of(example, snapshot);
   }
 }
