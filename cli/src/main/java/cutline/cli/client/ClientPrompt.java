@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -41,6 +42,10 @@ final class ClientPrompt {
 
   /** After a start, the other clients usually answer within this time, if they are running. */
   private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
+
+  /** Commas may only group thousands, because many people write 9,99 for 9.99. */
+  private static final Pattern AMOUNT =
+      Pattern.compile("\\$?[-+]?(\\d+|[1-9]\\d{0,2}(,\\d{3}){1,6})");
 
   private final Client client;
   private final Duration timeout;
@@ -132,11 +137,14 @@ final class ClientPrompt {
 
   private static long amount(String text) {
     try {
-      return Long.parseLong(text.replaceFirst("^\\$", "").replace(",", ""));
+      if (AMOUNT.matcher(text).matches()) {
+        return Long.parseLong(text.replaceAll("[$,]", ""));
+      }
     } catch (NumberFormatException e) {
-      throw new TypeConversionException(
-          "'%s' is not an amount (expected whole dollars, as in 40 or $40)".formatted(text));
+      // No bank has that much money.
     }
+    throw new TypeConversionException(
+        "'%s' is not an amount (expected whole dollars, as in 40 or $40)".formatted(text));
   }
 
   private static DurationRange delay(String text) {

@@ -162,8 +162,12 @@ public record JsonValue(FilePosition place, String name, @Nullable Object conten
 
   /** Fails unless this is a whole number from {@code min} to {@code max}, inclusive. */
   public long wholeNumber(long min, long max) throws ConfigurationException {
+    BigDecimal number = number(min, max);
+    if (number.scale() == 3) { // In many countries, 1.000 is a thousand.
+      throw error("must be a whole number; write it without a point, as in 1000");
+    }
     try {
-      return number(min, max).longValueExact();
+      return number.longValueExact();
     } catch (ArithmeticException e) {
       throw error("must be a whole number");
     }

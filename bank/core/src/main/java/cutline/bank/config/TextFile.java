@@ -40,7 +40,7 @@ public final class TextFile {
     } catch (AccessDeniedException e) {
       throw new ConfigurationException(file + ": permission denied", e);
     } catch (CharacterCodingException e) {
-      throw new ConfigurationException(file + " is not UTF-8 text", e);
+      throw new ConfigurationException(file + " is not UTF-8 text; save it as UTF-8", e);
     } catch (IOException e) {
       throw new ConfigurationException(file + " cannot be read: " + e.getMessage(), e);
     }

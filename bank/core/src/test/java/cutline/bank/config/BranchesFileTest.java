@@ -146,7 +146,7 @@ class BranchesFileTest {
     assertUnreadable(
         Files.write(
             directory.resolve("latin1"), "Zürich h 1".getBytes(StandardCharsets.ISO_8859_1)),
-        " is not UTF-8 text");
+        " is not UTF-8 text; save it as UTF-8");
     assertUnreadable(
         Files.write(directory.resolve("large"), new byte[1024 * 1024 + 1]),
         " is larger than 1 MiB");

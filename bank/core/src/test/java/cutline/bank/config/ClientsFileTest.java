@@ -141,6 +141,14 @@ class ClientsFileTest {
         .hasMessageStartingWith(message);
   }
 
+  @ParameterizedTest
+  @CsvSource({"balance, 1.000", "maxAmount, 25.000", "balance, 1.500"})
+  void aPointThatMayGroupThousandsIsRefused(String key, String amount) {
+    assertThatThrownBy(() -> parse(ClientsFileExamples.and("\"%s\": %s".formatted(key, amount))))
+        .hasMessageStartingWith("config.json:2:1: \"%s\" must be a whole number", key)
+        .hasMessageContaining("without a point");
+  }
+
   @Test
   void hostileTextIsShortenedInErrors() {
     assertThatThrownBy(
@@ -171,7 +179,7 @@ class ClientsFileTest {
     assertUnreadable(
         Files.write(
             directory.resolve("latin1"), "\"Zürich\"".getBytes(StandardCharsets.ISO_8859_1)),
-        " is not UTF-8 text");
+        " is not UTF-8 text; save it as UTF-8");
     assertUnreadable(
         Files.write(directory.resolve("large"), new byte[1024 * 1024 + 1]),
         " is larger than 1 MiB");

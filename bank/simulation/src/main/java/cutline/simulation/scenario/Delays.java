@@ -57,6 +57,10 @@ public interface Delays {
   }
 
   static Delays parse(String file, String text) throws ConfigurationException {
+    List<LineWords> instructions = LineWords.instructions(file, text);
+    if (!instructions.isEmpty()) {
+      throw instructions.getFirst().error("instructions (#:) belong in the topology or the events");
+    }
     List<Integer> delays = new ArrayList<>();
     for (LineWords line : LineWords.lines(file, text)) {
       for (int word = 0; word < line.count(); word++) {

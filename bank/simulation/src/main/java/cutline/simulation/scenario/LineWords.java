@@ -70,6 +70,24 @@ public final class LineWords {
     return lines;
   }
 
+  /** Returns the words of each instruction. */
+  static List<LineWords> instructions(String file, String text) {
+    List<LineWords> instructions = new ArrayList<>();
+    String[] lines = split(text);
+    for (int index = 0; index < lines.length; index++) {
+      int start = instructionStart(lines[index]);
+      if (start > 0) {
+        instructions.add(of(file, index + 1, start + 1, lines[index].substring(start)));
+      }
+    }
+    return instructions;
+  }
+
+  /** Returns the index after the {@code #:} that starts a line, or 0 if it isn't an instruction. */
+  static int instructionStart(String line) {
+    return line.stripLeading().startsWith("#:") ? line.indexOf(':') + 1 : 0;
+  }
+
   static LineWords of(String file, int line, String text) {
     int comment = text.indexOf('#');
     return of(file, line, 1, comment < 0 ? text : text.substring(0, comment));
@@ -89,6 +107,10 @@ public final class LineWords {
     return new LineWords(new FilePosition(file, line, column), words);
   }
 
+  ConfigurationException error(String message) {
+    return (count() == 0 ? start : get(0).place()).error(message);
+  }
+
   public int count() {
     return words.size();
   }
@@ -102,7 +124,7 @@ public final class LineWords {
       throw get(max).error("unexpected %s; expected %s".formatted(get(max).quoted(), expected));
     }
     if (count() < min) {
-      throw (count() == 0 ? start : get(0).place()).error("expected " + expected);
+      throw error("expected " + expected);
     }
   }
 }

@@ -17,8 +17,8 @@ public record ScenarioTopology(Topology topology, SortedMap<String, Long> tokens
 
   public static final int MAX_PROCESSES = 100;
 
-  /** A line that lets messages overtake each other. */
-  private static final String UNORDERED = "#: unordered";
+  /** The instruction that lets messages overtake each other. */
+  private static final String UNORDERED = "unordered";
 
   private static final String CONTENT =
       "the number of processes, then lines of the form NAME TOKENS and FROM TO";
@@ -47,7 +47,11 @@ public record ScenarioTopology(Topology topology, SortedMap<String, Long> tokens
     SortedMap<String, Long> tokens = processes(lines.subList(1, count + 1));
     SortedMap<Channel, ChannelOrder> channels =
         channels(lines.subList(count + 1, lines.size()), tokens);
-    if (text.lines().anyMatch(UNORDERED::equals)) {
+    for (LineWords instruction : LineWords.instructions(file, text)) {
+      if (instruction.count() > 0 && !instruction.get(0).text().equals(UNORDERED)) {
+        throw instruction.get(0).unknown("instruction", List.of(UNORDERED), UNORDERED);
+      }
+      instruction.requireCount(1, 1, "#: " + UNORDERED);
       channels.replaceAll((_, _) -> ChannelOrder.NON_FIFO);
     }
     try {

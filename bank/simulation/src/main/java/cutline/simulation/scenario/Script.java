@@ -29,7 +29,6 @@ public record Script(List<Step> steps, @Nullable Bug bug) {
     record ShowCaption(Caption caption) implements Step {}
   }
 
-  private static final String EXTENSION = "#:";
   private static final int MAX_SNAPSHOTS = 1_000;
   private static final long MAX_TICKS = 1_000_000;
   private static final List<String> EVENTS = List.of("send", "snapshot", "tick");
@@ -62,15 +61,21 @@ public record Script(List<Step> steps, @Nullable Bug bug) {
     long ticks = 0;
     for (String line : LineWords.split(text)) {
       number++;
-      String extension = line.startsWith(EXTENSION) ? line.substring(EXTENSION.length()) : "";
-      if (extension.stripLeading().startsWith("{")) {
-        Caption caption = WorldFile.json(file, number, extension, Caption.class);
+      int start = LineWords.instructionStart(line);
+      String rest = line.substring(start);
+      if (start > 0 && rest.stripLeading().startsWith("{")) {
+        Caption caption = WorldFile.json(file, number, rest, Caption.class);
         if (caption instanceof Caption.Read(String process)) {
           var _ = topology.process(new LineWords.Word(process, new FilePosition(file, number, 1)));
         }
         steps.add(new Step.ShowCaption(caption));
-      } else if (line.startsWith(EXTENSION)) {
-        bug = bug(LineWords.of(file, number, EXTENSION.length() + 1, extension));
+      } else if (start > 0) {
+        LineWords words = LineWords.of(file, number, start + 1, rest);
+        Bug next = bug(words);
+        if (bug != null && bug != next) {
+          throw words.error("a scenario can have only one bug, and already has " + bug);
+        }
+        bug = next;
       } else {
         LineWords words = LineWords.of(file, number, line);
         if (words.count() > 0) {

@@ -123,7 +123,7 @@ public record WorldFile(
   }
 
   public static WorldFile parse(String file, String text) throws ConfigurationException {
-    WorldFile world = json(file, 1, text, WorldFile.class);
+    WorldFile world = json(file, 1, text.replaceFirst("^\uFEFF", ""), WorldFile.class);
     try {
       world.plan();
     } catch (IllegalArgumentException e) {

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.bank.config.ConfigurationException;
+import cutline.core.ChannelOrder;
+import cutline.simulation.bug.Bug;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ScenarioFilesTest {
 
@@ -33,6 +36,9 @@ class ScenarioFilesTest {
         "1\\nA 1\\nA A | t.top:3:1: channel A→A connects a process to itself",
         "2\\nA 1\\nB 1\\nA B\\nB A\\n A B | t.top:6:2: channel A→B is listed twice",
         "2\\nA 1\\nB 1\\nA B | t.top: there is no path from B to A",
+        "1\\nA 1\\n #: unorderd | t.top:3:5: unknown instruction 'unorderd'; did you mean unordered?",
+        "1\\nA 1\\n#: break fifo | t.top:3:4: unknown instruction 'break'; expected unordered",
+        "1\\nA 1\\n#: unordered A | t.top:3:14: unexpected 'A'; expected #: unordered",
       })
   void invalidTopologyIsRejected(String text, String message) {
     assertThatThrownBy(() -> ScenarioTopology.parse("t.top", text.replace("\\n", "\n")))
@@ -71,6 +77,8 @@ class ScenarioFilesTest {
         "tick 1000000\\ntick | 2:1: more than 1,000 snapshots or 1,000,000 ticks in total",
         "tick 1 1 | 1:8: unexpected '1'; expected tick [N]",
         "#: | 1:3: expected {\"say\": \"TEXT\"}, ",
+        "tick\\n #: unordered | 2:5: expected {\"say\": \"TEXT\"}",
+        "#: break no-deduplication\\n#: break records-again | 2:4: a scenario can have only one bug",
         "#: say \"x\" | 1:4: expected {\"say\": \"TEXT\"}",
         "#: break recording-starts-lat | 1:10: unknown bug 'recording-starts-lat'; did you mean",
         "#: break id-reused | 1:10: unknown bug 'id-reused'; expected break and one of marker-overtakes",
@@ -88,6 +96,24 @@ class ScenarioFilesTest {
     assertThatThrownBy(() -> Script.parse("t.events", text.replace("\\n", "\n"), topology))
         .isInstanceOf(ConfigurationException.class)
         .hasMessageStartingWith("t.events:" + message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"#: %s ", " \t#: %s", "#:%s", "\uFEFF#:  %s\r"})
+  void instructionsMayHaveBlanksAroundThem(String form) throws Exception {
+    ScenarioTopology topology =
+        ScenarioTopology.parse("t.top", form.formatted("unordered") + "\n" + TextScenario.TWO);
+    assertThat(topology.topology().channels().values()).containsOnly(ChannelOrder.NON_FIFO);
+    assertThat(Script.parse("t.events", form.formatted("break no-deduplication"), topology).bug())
+        .isEqualTo(Bug.NO_DEDUPLICATION);
+    assertThat(Script.parse("t.events", form.formatted("{\"say\": \"a\"}"), topology).steps())
+        .containsExactly(new Script.Step.ShowCaption(new Caption.Say("a")));
+  }
+
+  @Test
+  void delaysHaveNoInstructions() {
+    assertThatThrownBy(() -> Delays.parse("t.delays", "1 2\n#: unordered"))
+        .hasMessage("t.delays:2:4: instructions (#:) belong in the topology or the events");
   }
 
   @Test

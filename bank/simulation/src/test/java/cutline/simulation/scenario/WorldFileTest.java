@@ -41,6 +41,7 @@ class WorldFileTest {
       Plan plan = search.plan(seed);
       WorldFile file = WorldFile.of(List.of("a seed"), plan, null, null);
       WorldFile read = WorldFile.parse("a.json", file.text());
+      assertThat(WorldFile.parse("a.json", "\uFEFF" + file.text())).isEqualTo(read);
       assertThat(read).isEqualTo(file);
       assertThat(read.plan().operations()).isEqualTo(plan.operations());
       assertThat(read.plan().topology().channels()).isEqualTo(plan.topology().channels());
