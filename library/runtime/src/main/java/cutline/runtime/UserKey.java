@@ -42,18 +42,27 @@ public final class UserKey {
    * Returns the key of the current user. The environment variable {@code CUTLINE_KEY} names the key
    * file, which is {@code ~/.cutline/key} by default.
    *
-   * <p>In a container, a user may have neither a name nor a writable home directory. Such a user's
-   * key is {@code cutline-UID/key} in the temporary directory.
+   * <p>If that default can't be made private, the key is {@code cutline-USER/key} in the temporary
+   * directory. The same goes for a user with neither a name nor a writable home directory, as in
+   * some containers.
    */
   public static UserKey ofThisUser() {
     String chosen = System.getenv("CUTLINE_KEY");
-    if (chosen == null || chosen.isEmpty()) {
-      Path home = Path.of(System.getProperty("user.home"));
-      Path file = home.resolve(".cutline").resolve("key");
-      boolean hasHome = home.isAbsolute() && (Files.isWritable(home) || Files.exists(file));
-      return PrivateFiles.isNameless() && !hasHome ? new UserKey() : new UserKey(file);
+    return chosen == null || chosen.isEmpty()
+        ? ofHome(Path.of(System.getProperty("user.home")))
+        : new UserKey(Path.of(chosen));
+  }
+
+  static UserKey ofHome(Path home) {
+    Path file = home.resolve(".cutline").resolve("key");
+    boolean hasHome = home.isAbsolute() && (Files.isWritable(home) || Files.exists(file));
+    try {
+      return (PrivateFiles.isNameless() && !hasHome) || PrivateFiles.staysExposed(file)
+          ? new UserKey()
+          : new UserKey(file);
+    } catch (IOException e) {
+      return new UserKey(file); // Using this file will report the problem.
     }
-    return new UserKey(Path.of(chosen));
   }
 
   /** Returns the key file. It doesn't exist until the key is first used. */
@@ -86,6 +95,9 @@ public final class UserKey {
       }
       if (!Files.exists(file)) {
         make(directory, file);
+      }
+      if (chosen == null && PrivateFiles.isExposed(file)) {
+        throw new IOException("other users have access to it");
       }
       PrivateFiles.requirePrivate(file);
       byte[] key = Files.readAllBytes(file);

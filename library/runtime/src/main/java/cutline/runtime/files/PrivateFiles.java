@@ -99,6 +99,20 @@ public final class PrivateFiles {
     warn(file);
   }
 
+  /**
+   * Returns whether a file is exposed, or would be if it were created, and nobody can change that.
+   */
+  public static boolean staysExposed(Path file) throws IOException {
+    if (Files.exists(file)) {
+      return isExposed(file) && hasFixedPermissions(file.toRealPath().resolveSibling(""));
+    }
+    Path directory = file.toAbsolutePath();
+    while (!Files.exists(directory) && directory.getParent() != null) {
+      directory = directory.getParent();
+    }
+    return hasFixedPermissions(directory);
+  }
+
   private static boolean hasFixedPermissions(Path directory) throws IOException {
     Path probe;
     try {
