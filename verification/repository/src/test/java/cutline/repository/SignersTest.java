@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.backup.files.SigningKey;
 import cutline.runtime.UserKey;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +29,7 @@ class SignersTest {
   SignersTest(@TempDir Path directory) {
     file = directory.resolve("new/key");
     bank = new UserKey(file);
-    backups = new SigningKey(file);
+    backups = new SigningKey(file, true);
   }
 
   @ParameterizedTest
@@ -64,5 +67,25 @@ class SignersTest {
 
     assertThat(backups.hasSigned(signed)).isTrue();
     assertThatThrownBy(() -> bank.sign(new byte[0])).hasMessageContaining("chmod 600");
+    assertThatThrownBy(() -> new SigningKey(file, false).sign(JSON))
+        .hasMessageContaining("set CUTLINE_KEY");
+  }
+
+  /** In a ZIP file, as on an SMB share, a new file gets the permissions of the mount. */
+  @Test
+  void backupsCreateNoDefaultKeyThatCannotBeMadePrivate(@TempDir Path directory) throws Exception {
+    Map<String, String> mount =
+        Map.of(
+            "create",
+            "true",
+            "enablePosixFileAttributes",
+            "true",
+            "defaultPermissions",
+            "rwxr-x---");
+    try (FileSystem share = FileSystems.newFileSystem(directory.resolve("home.zip"), mount)) {
+      SigningKey key = new SigningKey(share.getPath("/.cutline/key"), false);
+      assertThatThrownBy(() -> key.prepare(_ -> {})).hasMessageContaining("set CUTLINE_KEY");
+      assertThat(share.getPath("/.cutline")).isEmptyDirectory();
+    }
   }
 }

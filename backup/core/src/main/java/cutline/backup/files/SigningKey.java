@@ -21,12 +21,18 @@ import java.util.function.Consumer;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The secret that signs manifests. A restore runs a backup's SQL, so its author matters. */
-public record SigningKey(Path file) {
+/**
+ * The secret that signs manifests. A restore runs a backup's SQL, so its author matters.
+ *
+ * @param isNamed whether the user has chosen this file
+ */
+public record SigningKey(Path file, boolean isNamed) {
 
   private static final int SIZE = 32;
   private static final String ALGORITHM = "HmacSHA256";
   private static final String FIELD = ",\"hmac\":\"";
+  private static final String ELSEWHERE =
+      "set CUTLINE_KEY to a file on a file system that keeps it private";
 
   /** Returns the file that {@code CUTLINE_KEY} names, or else {@code ~/.cutline/key}. */
   public static SigningKey ofThisUser() {
@@ -34,7 +40,8 @@ public record SigningKey(Path file) {
     return new SigningKey(
         chosen.isEmpty()
             ? Path.of(System.getProperty("user.home"), ".cutline", "key")
-            : Path.of(chosen));
+            : Path.of(chosen),
+        !chosen.isEmpty());
   }
 
   /** Creates the key if it is missing, and checks that it works. */
@@ -54,8 +61,11 @@ public record SigningKey(Path file) {
 
   private void create() throws IOException {
     Path directory = Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
-    Path draft = Files.createTempFile(directory, "key", ""); // Only this user can read it.
+    Path draft = Files.createTempFile(directory, "key", "");
     try {
+      if (isExposed(draft)) {
+        throw new IOException("it can't be made private there; " + ELSEWHERE);
+      }
       Files.write(draft, new SecureRandom().generateSeed(SIZE), StandardOpenOption.SYNC);
       try {
         Files.createLink(file, draft);
@@ -92,15 +102,19 @@ public record SigningKey(Path file) {
             sign(object.substring(0, field) + "}").getBytes(UTF_8), object.getBytes(UTF_8));
   }
 
-  /**
-   * Unlike the bank, backups let a group read the key, because Kubernetes mounts secrets that way.
-   */
-  private byte[] read() throws IOException {
-    PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-    if (view != null
+  /** A group may read a key that the user has named, because Kubernetes mounts secrets that way. */
+  private boolean isExposed(Path path) throws IOException {
+    PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
+    return view != null
         && !Collections.disjoint(
-            view.readAttributes().permissions(), PosixFilePermissions.fromString("----w-rw-"))) {
-      throw new IOException("other users have access to it; run `chmod 600` on it");
+            view.readAttributes().permissions(),
+            PosixFilePermissions.fromString(isNamed ? "----w-rw-" : "---rw-rw-"));
+  }
+
+  private byte[] read() throws IOException {
+    if (isExposed(file)) {
+      throw new IOException(
+          "other users have access to it; run `chmod 600` on it, or " + ELSEWHERE);
     }
     byte[] key = Files.readAllBytes(file);
     if (key.length < SIZE) {
