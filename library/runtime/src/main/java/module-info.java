@@ -22,6 +22,7 @@ module cutline.runtime {
   exports cutline.runtime.files to
       cutline.api,
       cutline.bank,
+      cutline.console,
       cutline.operations,
       cutline.rocksdb,
       cutline.tcp;

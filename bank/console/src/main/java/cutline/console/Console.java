@@ -81,7 +81,11 @@ public final class Console implements AutoCloseable {
 
   /** Creates a link that works once and allows its user to control the bank. */
   public String launchLink() {
-    return url() + "/launch?token=" + keys.launchToken();
+    return launchLink(() -> {});
+  }
+
+  String launchLink(Runnable whenUsed) {
+    return url() + "/launch?token=" + keys.launchToken(whenUsed);
   }
 
   public String guestLink() {

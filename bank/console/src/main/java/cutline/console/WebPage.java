@@ -2,10 +2,15 @@ package cutline.console;
 
 import cutline.bank.config.ConfigurationException;
 import cutline.console.web.AccessKeys;
+import cutline.runtime.files.PrivateFiles;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Leads the user to a running console: with links to print, or by opening a browser. */
 public final class WebPage implements AutoCloseable {
@@ -15,6 +20,9 @@ public final class WebPage implements AutoCloseable {
 
   private final ConsoleAddress wanted;
   private final Console console;
+
+  /** The file that {@link #open} has passed to the browser, if any. */
+  private volatile @Nullable Path redirect;
 
   public WebPage(ConsoleAddress wanted, Console console) {
     this.wanted = wanted;
@@ -44,7 +52,11 @@ public final class WebPage implements AutoCloseable {
 
   /** Starts a browser. If that fails, {@code warnings} gets a sentence, perhaps only later. */
   public void open(Consumer<String> warnings) {
-    String link = console.launchLink();
+    String link = writeRedirect();
+    if (link == null) {
+      warnings.accept("--open can't write a private file. Open the \"Page:\" link yourself.");
+      return;
+    }
     String system = System.getProperty("os.name", "");
     List<String> opener =
         system.startsWith("Windows")
@@ -70,8 +82,50 @@ public final class WebPage implements AutoCloseable {
     }
   }
 
+  /**
+   * Writes the launch link to a private file, because every user can read a command line. A
+   * confined browser, such as Ubuntu's, can read neither the temporary directory nor hidden files,
+   * so the home directory comes first.
+   *
+   * @return the file's URL; {@code null} if no private file can be written
+   */
+  private @Nullable String writeRedirect() {
+    for (String place : List.of("user.home", "java.io.tmpdir")) {
+      try {
+        Path file = Files.createTempFile(Path.of(System.getProperty(place)), "cutline-", ".html");
+        redirect = file;
+        if (PrivateFiles.tryRestrict(file)) {
+          Files.writeString(file, html(console.launchLink(this::deleteRedirect)));
+          return file.toUri().toString();
+        }
+      } catch (IOException | InvalidPathException e) {
+        // The next place may work.
+      }
+      deleteRedirect();
+    }
+    return null;
+  }
+
+  private static String html(String link) {
+    return """
+    <!DOCTYPE html>
+    <meta http-equiv="refresh" content="0; url=%1$s">
+    <title>Cutline</title>
+    <a href="%1$s">Open the page</a>
+    """
+        .formatted(link);
+  }
+
+  private void deleteRedirect() {
+    Path file = redirect;
+    if (file != null) {
+      var _ = file.toFile().delete();
+    }
+  }
+
   @Override
   public void close() {
+    deleteRedirect();
     console.close();
   }
 }

@@ -16,8 +16,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,6 +30,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 @Tag("long")
@@ -147,6 +153,45 @@ class WebIT {
       run.awaitErr(LINK.pattern());
       awaitState(open(run.err()), "\"mode\":\"simulation\".*\"total\":20,");
       assertThat(run.signal("INT").exitCode()).isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"home, true", "tmp, false"})
+  void openPassesTheLinkInAPrivateFileThatDoesNotStay(String place, boolean isOpened)
+      throws Exception {
+    Path folder = Files.createDirectory(directory.resolve(place));
+    Path opener =
+        Files.writeString(directory.resolve("xdg-open"), "echo \"$@\" >draft; mv draft seen\n");
+    assertThat(opener.toFile().setExecutable(true)).isTrue();
+    Map<String, String> environment =
+        Map.of(
+            "PATH",
+            directory + ":" + System.getenv("PATH"),
+            "CUTLINE_JAVA_OPTS",
+            "-Duser.home=%s/home -Djava.io.tmpdir=%1$s/tmp".formatted(directory));
+    Path logs = Path.of("../teaching/assignment/logs/right").toRealPath();
+    try (Program check =
+        Program.start(
+            directory,
+            environment,
+            Program.command(
+                "check", logs + "/A.ndjson", logs + "/B.ndjson", "--web", ":0", "--open"))) {
+      Path seen = directory.resolve("seen");
+      await().atMost(SocketBank.TIMEOUT).until(() -> Files.exists(seen));
+      assertThat(seen).content().startsWith("file:").doesNotContain("token");
+      Path file = Path.of(URI.create(Files.readString(seen).strip()));
+      assertThat(file).hasParent(folder);
+      assertThat(Files.isHidden(file)).as("confined browsers can't read hidden files").isFalse();
+      assertThat(Files.getPosixFilePermissions(file))
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+      if (isOpened) {
+        String link = Files.readString(file).replaceFirst("(?s).*url=([^\"]*).*", "$1");
+        awaitState(open(List.of("Page: " + link)), "\"mode\":\"replay\"");
+        assertThat(file).doesNotExist();
+      }
+      assertThat(check.signal("INT").exitCode()).isZero();
+      assertThat(file).doesNotExist();
     }
   }
 

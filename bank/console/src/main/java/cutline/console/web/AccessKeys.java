@@ -18,13 +18,15 @@ public final class AccessKeys {
     CONTROL
   }
 
+  private record Launch(String token, Runnable whenUsed) {}
+
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Base64.Encoder TEXT = Base64.getUrlEncoder().withoutPadding();
   private static final int MAX_SESSIONS = 64;
   private static final int MAX_UNUSED = 16;
 
   private final String guestToken = secret();
-  private final Deque<String> unused = new ArrayDeque<>();
+  private final Deque<Launch> unused = new ArrayDeque<>();
   private final Deque<String> sessions = new ArrayDeque<>();
 
   public AccessKeys() {}
@@ -36,9 +38,9 @@ public final class AccessKeys {
   }
 
   /** Creates a token that can be exchanged once for a key that allows commands. */
-  public synchronized String launchToken() {
+  public synchronized String launchToken(Runnable whenUsed) {
     String token = secret();
-    unused.add(token);
+    unused.add(new Launch(token, whenUsed));
     if (unused.size() > MAX_UNUSED) {
       unused.remove();
     }
@@ -54,9 +56,13 @@ public final class AccessKeys {
    * used.
    */
   synchronized @Nullable String launch(String token) {
-    if (!unused.removeIf(known -> isEqual(known, token))) {
+    Launch launch =
+        unused.stream().filter(known -> isEqual(known.token, token)).findAny().orElse(null);
+    if (launch == null) {
       return null;
     }
+    unused.remove(launch);
+    launch.whenUsed.run();
     String session = secret();
     sessions.add(session);
     if (sessions.size() > MAX_SESSIONS) {

@@ -55,7 +55,7 @@ final class TestConsole implements AutoCloseable {
   }
 
   String launchLink() {
-    return web.url() + "/launch?token=" + keys.launchToken();
+    return web.url() + "/launch?token=" + keys.launchToken(() -> {});
   }
 
   String guestLink() {
