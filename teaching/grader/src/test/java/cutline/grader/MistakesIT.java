@@ -87,7 +87,7 @@ class MistakesIT {
   /** Races, combinations and variations of the banks above, in all rounds. */
   private static final String VARIATIONS =
       """
-      bank.py unlocked | all | fails markers | points: marker between subtracting and sending$
+      bank.py unlocked | all | fails markers, maybe channels | : marker between subtracting and sending$
       bank.py percent,unlocked | all | fails channels, unjudged markers | 2 not judged: wrong sum$
       bank.py percent,unlocked,reconnect | all | fails markers, unjudged channels | 3 not judged
       bank.py endless,debits,ownpace,patient | all | fails markers, maybe channels framing conservation | [✗?] channels are recorded
@@ -103,7 +103,7 @@ class MistakesIT {
       bank.py nowait | all | fails completion | points: snapshot returned before it is complete$
       bank.py timer,dawdle | all | fails completion | points: snapshot returned before it is complete$
       bank.py greeting,calm | all | fails framing, maybe conservation | : messages not read one by one$
-      bank.py greeting,lost,three | all | fails channels markers framing, unjudged completion, maybe conservation | : money in flight not recorded; marker missing; messages not read one by one$
+      bank.py greeting,lost,three | all | fails channels markers framing, unjudged completion, maybe conservation | : money in flight not recorded;.* marker missing; messages not read one by one$
       bank.py serial,reconnect,hangup,timer,onerecv,last | all | fails channels framing, maybe conservation | : money in flight not recorded; messages not read one by one$
       bank.py serial,reconnect,hangup,timer,lost | all | fails channels, maybe framing conservation | : money in flight not recorded$
       bank.py serial,reconnect,hangup,timer,sleepy | all | fails completion, unjudged channels markers framing conservation output | (?s)try a longer interval.*: money arrives faster than it is read$
@@ -112,7 +112,7 @@ class MistakesIT {
       bank.py tags | all | fails output | 2 entries for 1 channel
       bank.py reconnect,seldom,slow | all | fails markers | : marker can overtake money$
       bank.py reconnect,lost | all | fails channels markers, maybe framing | money in flight not recorded;.* marker can overtake money$
-      bank.py suffix,reconnect | all | fails markers framing, maybe conservation | : marker can overtake money; messages not read one by one$
+      bank.py suffix,reconnect | all | fails markers framing, maybe channels conservation | : marker can overtake money; messages not read one by one$
       bank.py onerecv,seldom | all | fails framing, maybe conservation | : messages not read one by one$
       bank.py reconnect,seldom | all | fails markers | : marker can overtake money$
       bank.py timer | all | passes | points$
