@@ -104,7 +104,7 @@ enum Fault {
     cut(drill, owner.machine(), true);
     lost.forEach(each -> drill.successor(each.node(), lost));
     long end = lost.stream().mapToLong(drill::awaitSuccessor).max().orElseThrow();
-    assertThat(owner.ask("isUp")).isEqualTo("false");
+    Drill.until(owner.id() + " is down", () -> owner.ask("isUp").equals("false"));
     cut(drill, owner.machine(), false);
     lost.forEach(each -> assertThat(each.await("ended").rest()).contains("has replaced this one"));
     return Duration.ofNanos(end - start);
