@@ -25,7 +25,7 @@ groups:
           summary: >-
             The newest backup lacks records of topic {{ $labels.topic }}
             {{- with $labels.group }} that group {{ . }} hasn't read{{ end }}.
-            Its log names the older backup that --keep spares.
+            If you need them, rename the backup before it, unless the log says that --keep has spared that.
       # This also fires if no rehearsal has ever run.
       - alert: RehearsalIsMissing
         expr: >

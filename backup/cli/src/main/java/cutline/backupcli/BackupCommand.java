@@ -125,7 +125,7 @@ final class BackupCommand implements Runnable {
         if (!each.laterLosses().isEmpty()) {
           spared++;
           out.progress(
-              "Spared %s, the last backup before %s. Delete it when you no longer need those records."
+              "Spared %s, the last backup before %s. Delete it when you no longer need those records. A group's further losses spare nothing: to keep another backup, rename it."
                   .formatted(each.directory(), String.join(", and before ", each.laterLosses())));
         }
       }

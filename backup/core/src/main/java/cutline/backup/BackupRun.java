@@ -77,6 +77,7 @@ final class BackupRun {
     long start = System.nanoTime();
     Preflight preflight = Preflight.of(configuration, kafka, method).orThrow();
     omissions.addAll(preflight.kafka().omissions());
+    leftOut.addAll(preflight.kafka().leftOut());
     leftOut.addAll(preflight.debezium().uncovered());
     try (Cut cut = new Cut(preflight, kafka, Spool.in(backup))) {
       if (method == BackupMethod.DUMP) {

@@ -42,7 +42,7 @@ class MoneyIT {
   }
 
   /** Installs a locale for one server, which has to start again to see it. */
-  private static void install(PostgresCluster server, String locale) throws Exception {
+  static void install(PostgresCluster server, String locale) throws Exception {
     server.shell(
         "export LOCPATH=$PWD/locales && mkdir -p locales && localedef -i %1$s -f ISO-8859-1 locales/%1$s"
             .formatted(locale));

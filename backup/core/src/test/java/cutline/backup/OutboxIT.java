@@ -14,6 +14,9 @@ import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
 import cutline.servers.PostgresCluster;
 import java.nio.file.Path;
+import static java.util.Objects.requireNonNull;
+import java.nio.file.Files;
+import cutline.testing.Prerequisite;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -222,6 +225,20 @@ class OutboxIT {
     shop("SELECT pg_cancel_backend(pid)" + waiting);
     app.extra = "";
     assertThat(take().manifest().connectors().getFirst().events()).isOne();
+  }
+
+  /** The slot is read with a pinned {@code lc_monetary}, on the session that the dump then uses. */
+  @Test
+  void theBackupRecordsTheDatabasesOwnCurrency() throws Exception {
+    Prerequisite.require(Files.exists(Path.of("/usr/share/i18n/locales/is_IS")), "locales");
+    MoneyIT.install(server, "is_IS");
+    server.shell("unset LOCPATH");
+    server.execute("ALTER DATABASE shop SET lc_monetary = 'is_IS'");
+    shop("CREATE TABLE invoice (amount money)");
+    createSlot("pgoutput");
+    assertThat(take().manifest().databases().values())
+        .map(database -> requireNonNull(database.dump()).moneyDecimals())
+        .containsExactly(0);
   }
 
   @Test

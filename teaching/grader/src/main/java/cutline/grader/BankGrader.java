@@ -41,7 +41,7 @@ public record BankGrader(Settings settings, boolean wantsSandbox, List<Path> sha
     Graded graded = Worker.grade(job, folder, ChronoUnit.FOREVER.getDuration(), progress);
     if (graded.grade.reason() != null) {
       warnings.accept(
-          "The sandbox hides your files outside this folder. If the bank needs some, add --share PATH.");
+          "The sandbox hides your files outside this folder. If the bank needs some, add --share PATH, or --no-sandbox if you trust it.");
     }
     return graded;
   }

@@ -59,8 +59,8 @@ final class Grader {
           fileEnd = "";
         }
       }
-      if (result.endsGrading() && result.hasOpened()) {
-        // By bad luck, a bank can fall behind, or get stuck and so lack some kinds of messages.
+      if (result.endsGrading() && (result.hasOpened() || round != settings.rounds().getFirst())) {
+        // By bad luck, a bank can fail to start, fall behind, or get stuck and so lack some kinds of messages.
         result = run(round, false);
       }
       results.add(result);

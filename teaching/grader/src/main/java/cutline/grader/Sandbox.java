@@ -147,8 +147,9 @@ record Sandbox(Path submission, List<Path> shared, List<Path> hidden) {
     command.add(shellCommand);
     ProcessBuilder process = new ProcessBuilder(command).redirectInput(new File("/dev/null"));
     process.environment().keySet().retainAll(VARIABLES);
-    // The PATH may reach the JDK only through a link in the user's home, which is hidden.
-    process.environment().computeIfPresent("PATH", (_, path) -> path + ":" + JDK.resolve("bin"));
+    // The PATH may reach the JDK only through a link in the user's home, which is hidden. An older
+    // java in /usr/bin couldn't run what this JDK has compiled.
+    process.environment().computeIfPresent("PATH", (_, path) -> JDK.resolve("bin") + ":" + path);
     return process;
   }
 }

@@ -92,6 +92,7 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
             .withOnlyRoles(DumpedRoles.mentioned(pin, scope));
     atCut.requireUnchanged(currentCatalog()); // Don't start a dump that is bound to be rejected.
     TextRules text = TextRules.read(pin);
+    pin.execute("RESET lc_monetary"); // Reading a connector's slot has pinned it.
     Integer moneyDecimals = Money.tables(pin).isEmpty() ? null : Money.decimals(pin);
     Row properties = pin.row(PROPERTIES);
     Map<String, List<String>> roles = DumpedRoles.needed(pin, scope);

@@ -43,6 +43,7 @@ public final class KafkaPreflight {
   private final Set<String> unlisted = new TreeSet<>();
   private final List<String> refusals = new ArrayList<>();
   private final List<BackupException> omissions = new ArrayList<>();
+  private final List<String> leftOut = new ArrayList<>();
   private Map<TopicPartition, Long> starts = Map.of();
 
   public KafkaPreflight(Configuration configuration, Kafka kafka) {
@@ -123,6 +124,7 @@ public final class KafkaPreflight {
               .toList();
       if (!missed.isEmpty()) {
         String meant = pattern.pattern().replace('?', '.').replaceAll("\\.?\\*+", ".*");
+        leftOut.add("topic %s, which \"%s\" doesn't match".formatted(Words.some(missed), pattern));
         omissions.add(
             BackupException.refused(
                 "\"%s\" is a regular expression, so it doesn't match %s: write \"%s\", or list the topics that you mean by name"
@@ -144,6 +146,11 @@ public final class KafkaPreflight {
    */
   public List<BackupException> omissions() {
     return omissions;
+  }
+
+  /** Describes the {@link #omissions} for the manifest, so that a restore shows them, too. */
+  public List<String> leftOut() {
+    return leftOut;
   }
 
   private void checkGroup(ConsumerGroup group) {
