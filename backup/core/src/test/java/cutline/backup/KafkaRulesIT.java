@@ -717,7 +717,8 @@ class KafkaRulesIT {
     assertThatThrownBy(() -> Backup.take(source, app.directory, BackupMethod.DUMP, _ -> {}))
         .hasMessageContaining(advice);
     assertThat(Backup.list(app.directory).getFirst().verify(Trust.SIGNED).topics()).hasSize(saved);
-    assertThat(Backup.list(app.directory).getFirst().manifest().excluded()).anyMatch(each -> each.contains(name + "-eu"));
+    assertThat(Backup.list(app.directory).getFirst().manifest().excluded())
+        .anyMatch(each -> each.contains(name + "-eu"));
   }
 
   @Test

@@ -60,7 +60,8 @@ final class Grader {
         }
       }
       if (result.endsGrading() && (result.hasOpened() || round != settings.rounds().getFirst())) {
-        // By bad luck, a bank can fail to start, fall behind, or get stuck and so lack some kinds of messages.
+        // By bad luck, a bank can fail to start, fall behind, or get stuck and so lack some kinds
+        // of messages.
         result = run(round, false);
       }
       results.add(result);
