@@ -139,7 +139,7 @@ final class MemberLock {
       sameLooks = 0;
       if (!session.execute(statements.endHolder(holder.sign()), ANSWER_TIMEOUT).isEmpty()) {
         report.accept(
-            "the process that holds %s is silent, so this one has ended its session"
+            "the process that holds %s is silent, so this one has ended that process's session"
                 .formatted(statements.member()));
       }
     }

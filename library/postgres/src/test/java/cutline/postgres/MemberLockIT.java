@@ -104,7 +104,7 @@ class MemberLockIT {
     pulse.cancel(false);
     Store frozen = standby.get();
     owner.commit(put("after"));
-    awaitReports("is silent, so this one has ended its session", 2);
+    awaitReports("is silent, so this one has ended", 2);
     assertThatThrownBy(frozen::checkOwner).hasMessageContaining("during this start");
   }
 

@@ -82,7 +82,7 @@ public final class UndeliveredMessages<M> {
   /** Delivers a message, unless it must wait for earlier ones. Returns whether it was delivered. */
   public boolean offer(ArrivedMessage<M> arrival) {
     String from = arrival.from();
-    if (!queues.containsKey(from) && !blockIfNoted(arrival)) {
+    if (!queues.containsKey(from) && notes.reason(arrival) == null) {
       Exception failure = invoker.deliver(arrival);
       if (failure == null) {
         return true;
@@ -103,8 +103,9 @@ public final class UndeliveredMessages<M> {
       context.warn(
           new Warning(
               Warning.Kind.BLOCKED,
-              "%s blocks %s until you retry or drop it, because %s"
-                  .formatted(context.name(), arrival.description(), reason)));
+              "%s blocks %s, because %s. Fix the cause, and then retry the id %s, or drop it"
+                  .formatted(
+                      context.name(), arrival.description(), reason, firstId(arrival.from()))));
     }
     return reason != null;
   }

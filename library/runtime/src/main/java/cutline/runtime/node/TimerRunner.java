@@ -65,7 +65,7 @@ final class TimerRunner<M> {
         context.warn(
             new Warning(
                 Warning.Kind.BLOCKED,
-                "%s blocks %s until you retry or cancel it, because %s"
+                "%s blocks %s, because %s. Fix the cause, and then retry it, or cancel it"
                     .formatted(context.name(), timer.description(), notes.reason(timer))));
       }
     }

@@ -172,7 +172,7 @@ public final class Watchdog implements AutoCloseable {
       note(activity, "it has stopped an earlier process with " + cause);
       log.log(
           Level.ERROR,
-          "%s has failed on %s with %s. That is now blocked until you retry it"
+          "%s has failed on %s with %s. The next process won't try that again by itself"
               .formatted(name, trigger.description(), cause));
     } catch (Store.StoreException e) {
       log.log(

@@ -62,7 +62,7 @@ class HealthyOwnerIT {
       drill.standby(owner.node());
       assertThat(drill.owner(owner.node())).isEqualTo(owner);
       for (TellerProcess each : drill.running(owner.node())) {
-        assertThat(each.program().err()).noneMatch(line -> line.contains("has ended its session"));
+        assertThat(each.program().err()).noneMatch(line -> line.contains("so this one has ended"));
       }
     }
   }
