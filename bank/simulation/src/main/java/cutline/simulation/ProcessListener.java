@@ -1,5 +1,6 @@
 package cutline.simulation;
 
+import cutline.core.Channel;
 import cutline.core.Effects;
 import cutline.core.Marker;
 import cutline.core.SnapshotId;
@@ -52,12 +53,21 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
 
           @Override
           public void fail(SnapshotId id, String reason) {
-            if (process.lacksHeap(reason) || process.isOverloaded()) {
+            if (process.lacksHeap(reason)
+                || process.isBehindBlockedChannel(reason)
+                || process.isOverloaded()) {
               world.declined.add(id);
             }
             actual.fail(id, reason);
           }
         });
+  }
+
+  @Override
+  public void measured(String peer, long backlog, boolean isBlocked) {
+    if (isBlocked) {
+      world.blockedChannels.add(new Channel(peer, process.name()));
+    }
   }
 
   @Override

@@ -319,6 +319,13 @@ final class SimulatedProcess implements BugInjector.Site {
             .anyMatch(to -> access().unacknowledged(oracle.name(to)) > 2L * limits.backlog());
   }
 
+  /** Returns whether a failure is blamed on a channel from or to this process that was blocked. */
+  boolean isBehindBlockedChannel(String reason) {
+    return world.blockedChannels.stream()
+        .filter(channel -> channel.from().equals(name) || channel.to().equals(name))
+        .anyMatch(channel -> reason.startsWith("channel " + channel + " is blocked with "));
+  }
+
   /** Returns whether the plan has given the process a tiny heap, which explains this failure. */
   boolean lacksHeap(@Nullable String reason) {
     return !world.plan.snapshotLimits(name).equals(SnapshotLimits.DEFAULT)

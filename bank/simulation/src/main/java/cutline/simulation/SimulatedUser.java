@@ -125,6 +125,7 @@ final class SimulatedUser {
           if (access.openSnapshots().isEmpty()
               && access.restoring().isEmpty()
               && !process.isOverloaded()
+              && !process.isBehindBlockedChannel(busy.reason())
               && !process.lacksHeap(busy.reason())) {
             throw Law.SNAPSHOT_ENDS.broken(
                 "%s refuses to start a snapshot, although none is running: %s",
@@ -198,6 +199,7 @@ final class SimulatedUser {
         String reason = String.valueOf(snapshot.reason());
         if (!reason.startsWith(BY_RESTORE)
             && !process.lacksHeap(reason)
+            && !process.isBehindBlockedChannel(reason)
             && !world.declined.contains(snapshot.id())) {
           throw Law.NO_FALSE_ALARM.broken("snapshot %s was abandoned: %s", snapshot.id(), reason);
         }

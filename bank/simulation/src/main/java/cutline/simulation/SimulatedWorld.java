@@ -1,6 +1,7 @@
 package cutline.simulation;
 
 import cutline.bank.domain.Bank;
+import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.simulation.plan.Operation;
@@ -43,6 +44,12 @@ public final class SimulatedWorld {
 
   /** The snapshots that a process has declined while it was overloaded. */
   final Set<@Nullable SnapshotId> declined = new HashSet<>();
+
+  /**
+   * The channels that have been blocked at some time. Their senders may not know yet if that is
+   * over.
+   */
+  final Set<Channel> blockedChannels = new HashSet<>();
 
   /**
    * Whether processes run their expensive checks after every step. With a planted bug they don't,

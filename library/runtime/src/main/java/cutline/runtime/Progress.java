@@ -19,6 +19,7 @@ public final class Progress {
       this.trigger = trigger;
     }
 
+    /** Returns the thread that does the work. */
     public Thread thread() {
       return thread;
     }

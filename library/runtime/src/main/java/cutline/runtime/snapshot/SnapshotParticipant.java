@@ -195,7 +195,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   /** Returns why a channel from or to a peer accepts no more messages; empty if both do. */
   String stopReason(Peer peer) {
     String own = undelivered.stopReason(peer.name());
-    return own.isEmpty() ? peer.stopReason() : own;
+    // Without a backlog, no further acknowledgement would correct a reason that has arrived late.
+    return own.isEmpty() && peer.backlog() > 0 ? peer.stopReason() : own;
   }
 
   /** Gives up on the parts that wait for a marker from this peer, because none can get through. */
