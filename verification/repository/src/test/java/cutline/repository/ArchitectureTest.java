@@ -200,6 +200,8 @@ class ArchitectureTest {
             "console")
         .whereLayer("backupcli")
         .mayOnlyAccessLayers("backupdemo", "backup")
+        // The page's link goes into a private file. The console uses nothing else of the runtime.
+        .ignoreDependency(resideInAnyPackage(CONSOLE), resideInAnyPackage("cutline.runtime.files"))
         .check(cutline);
   }
 
