@@ -88,6 +88,9 @@ final class Session implements AutoCloseable {
           try (PreparedStatement statement = connection.join().prepareStatement(sql.text())) {
             for (int i = 0; i < sql.parameters().size(); i++) {
               statement.setObject(i + 1, sql.parameters().get(i));
+              if (isPulsing.get()) {
+                sendPulse(); // Encoding a huge commit can take seconds, on this same thread.
+              }
             }
             boolean hasRows = statement.execute();
             warnings.check(statement.getWarnings());

@@ -33,7 +33,7 @@ class HealthyOwnerIT {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    drill = new Drill(directory, "-XX:TieredStopAtLevel=1 -Xmx1500m");
+    drill = new Drill(directory, "-XX:TieredStopAtLevel=1 -Xms1500m -Xmx1500m -Xlog:gc:stderr");
     for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
       drill.machines.on("one", "while :; do :; done");
     }
@@ -60,7 +60,7 @@ class HealthyOwnerIT {
     drill.audit();
     for (TellerProcess owner : owners) {
       drill.standby(owner.node());
-      assertThat(drill.owner(owner.node())).isEqualTo(owner);
+      assertThat(drill.owner(owner.node())).as("%s", owner.program().err()).isEqualTo(owner);
       for (TellerProcess each : drill.running(owner.node())) {
         assertThat(each.program().err()).noneMatch(line -> line.contains("so this one has ended"));
       }
