@@ -231,6 +231,7 @@ class OutboxIT {
   @Test
   void theBackupRecordsTheDatabasesOwnCurrency() throws Exception {
     Prerequisite.require(Files.exists(Path.of("/usr/share/i18n/locales/is_IS")), "locales");
+    server.execute("CHECKPOINT"); // The server is about to be killed, and doesn't sync its commits.
     MoneyIT.install(server, "is_IS");
     server.shell("unset LOCPATH");
     server.execute("ALTER DATABASE shop SET lc_monetary = 'is_IS'");
