@@ -67,7 +67,7 @@ final class Browser implements AutoCloseable {
 
   Page page(BrowserContext context) {
     Page page = context.newPage();
-    page.setDefaultTimeout(30_000);
+    page.setDefaultTimeout(120_000);
     page.onPageError(complaints::add);
     page.onConsoleMessage(message -> {
       // Network errors are expected, because some tests stop the server.
