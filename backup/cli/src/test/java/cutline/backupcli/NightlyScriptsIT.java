@@ -77,7 +77,7 @@ class NightlyScriptsIT {
       }
       String topics =
           ", 'kafka': {'bootstrap.servers': '%s'}, 'topics': ['orders']".formatted(kafka.address());
-      assertThat(take(topics)).contains("Older backups may have the lost records");
+      assertThat(take(topics)).contains("expired before group stray read them");
     }
     String source = server.url("postgres", PostgresCluster.SUPERUSER);
     script(
