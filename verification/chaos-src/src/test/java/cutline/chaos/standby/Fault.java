@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -133,7 +134,11 @@ enum Fault {
     coordinator.tell("restore " + checkpoint);
     assertThat(victim.program().exitCode()).isOne();
     Set<String> answers = new HashSet<>();
-    for (String node : Teller.NODES) {
+    // The coordinator comes first, because it answers only once the restore is decided. Until then,
+    // the successor of a participant that hadn't promised anything confirms calls as usual.
+    Set<String> nodes = new LinkedHashSet<>(List.of(coordinator.node()));
+    nodes.addAll(Teller.NODES);
+    for (String node : nodes) {
       Drill.until(
           node + " knows the restore's outcome",
           () -> {
