@@ -58,6 +58,7 @@ record Loss(String topic, String group) {
   String description() {
     return group.isEmpty()
         ? "topic %s stopped being saved whole".formatted(topic)
-        : "group %s lost records, or it or its topic disappeared".formatted(group.replaceAll("\\R", " "));
+        : "group %s lost records, or it or its topic disappeared"
+            .formatted(group.replaceAll("\\R", " "));
   }
 }

@@ -50,6 +50,14 @@ class DumpRestoreIT {
   }
 
   @Test
+  void aLineBreakThatPostgresqlDropsFromXmlIsNoDifference() throws Exception {
+    servers.inSource(
+        OWNER, "CREATE TABLE letter AS SELECT E'<?xml version=\"1.0\"?>\\n\\n<a/>'::xml AS body");
+    assertThat(servers.restore(servers.take(), SUPERUSER)).isEmpty();
+    assertThat(servers.inTarget(OWNER, "TABLE letter")).containsExactly("<a/>");
+  }
+
+  @Test
   void restoresEveryKindOfObjectUnderAnotherName() throws Exception {
     Path schema = Path.of(requireNonNull(getClass().getResource("schema.sql")).toURI());
     TwoServers.tool(servers.source, "shop", SUPERUSER)

@@ -90,13 +90,16 @@ class MoneyIT {
   }
 
   @Test
-  void aDatabaseKeepsItsOwnCurrencyEvenInMaterializedViews() throws Exception {
+  void aDatabaseKeepsItsOwnCurrencyInAllThatALoadComputes() throws Exception {
     install(servers.source, "is_IS");
     servers.source.execute("ALTER DATABASE shop SET lc_monetary = 'is_IS'");
     servers.inSource(
         OWNER,
         """
-        CREATE TABLE invoice AS SELECT 990::money AS amount;
+        CREATE FUNCTION number(money) RETURNS numeric IMMUTABLE LANGUAGE sql AS 'SELECT $1::numeric';
+        CREATE TABLE invoice (amount money CHECK (amount > 100::money),
+          number numeric GENERATED ALWAYS AS (number(amount)) STORED);
+        INSERT INTO invoice VALUES (990::money);
         CREATE MATERIALIZED VIEW total AS SELECT sum(amount::numeric) FROM invoice
         """);
     Backup backup = servers.take();
@@ -104,7 +107,8 @@ class MoneyIT {
 
     install(servers.target, "is_IS");
     assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
-    assertThat(servers.inTarget(OWNER, AMOUNT + "; TABLE total")).containsExactly("990", "990");
+    assertThat(servers.inTarget(OWNER, AMOUNT + "; TABLE total; SELECT number FROM invoice"))
+        .containsExactly("990", "990", "990");
   }
 
   @Test

@@ -101,8 +101,8 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
     scope.describeExcluded(database).forEach(leftOut);
     pin.texts(HIDDEN_CREDENTIALS).forEach(name -> leftOut.accept(name + " in " + database.name()));
 
-    PgDump program =
-        new PgDump(new PostgresTool(Money.pinned(database), pin.version()), text.encoding());
+    Database dumped = Money.canPin(moneyDecimals) ? Money.pinned(database) : database;
+    PgDump program = new PgDump(new PostgresTool(dumped, pin.version()), text.encoding());
     boolean isSmall = Long.parseLong(properties.text("bytes")) < MIN_PARALLEL_BYTES;
     // A parallel dump fails as soon as it reaches a table that a statement is waiting for.
     int jobs = isSmall || watch.isPatient() ? 1 : maxJobs;

@@ -3,6 +3,7 @@ package cutline.backup.postgres;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * PostgreSQL's type {@code money}. It stores a number of the currency's smallest units, and each
@@ -27,6 +28,16 @@ public final class Money {
       """;
 
   private Money() {}
+
+  /**
+   * Returns whether the pin suits a currency. It has two decimals, so for yen, a load would compute
+   * constraints, indexes and generated columns from amounts that are 100 times too small.
+   *
+   * @param decimals {@code null} if no table stores money
+   */
+  public static boolean canPin(@Nullable Integer decimals) {
+    return decimals == null || decimals == 2;
+  }
 
   public static Database pinned(Database database) {
     return database.withFinalOptions(PIN);

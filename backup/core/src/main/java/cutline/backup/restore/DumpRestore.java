@@ -41,7 +41,7 @@ final class DumpRestore {
     LOADED_BY_HAND
   }
 
-  /** A backup in the previous format has its old server's way of writing money, but not which. */
+  /** An unpinned dump has its old server's way of writing money, but doesn't say which. */
   static final String SET_MONEY =
       "set lc_monetary as on the old server, which this backup doesn't record";
 
@@ -72,7 +72,9 @@ final class DumpRestore {
     excluded = saved.excluded().and(job.target().dumpOptions(target.name()).exclude());
     dump = new DumpDirectory(job.backup().file(Manifest.dumpFile(target.name())));
     inventory = dump.inventory();
-    isMoneyPinned = !job.manifest().schema().equals(Manifest.PREVIOUS_SCHEMA);
+    isMoneyPinned =
+        !job.manifest().schema().equals(Manifest.PREVIOUS_SCHEMA)
+            && Money.canPin(saved.moneyDecimals());
     PostgresTool tool =
         new PostgresTool(isMoneyPinned ? Money.pinned(target) : target, server.version());
     pgRestore = new PgRestore(tool, dump);

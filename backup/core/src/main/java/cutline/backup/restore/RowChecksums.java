@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,11 +31,22 @@ final class RowChecksums {
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
 
+  private final Set<String> xmlColumns;
   private final Map<String, Long> sums = new LinkedHashMap<>();
   private final byte[] buffer = new byte[1 << 16];
   private InputStream script = InputStream.nullInputStream();
   private int position;
   private int limit;
+
+  /**
+   * PostgreSQL drops a leading line break whenever it prints an {@code xml} value, so such line
+   * breaks don't count.
+   *
+   * @param xmlColumns each as in {@code "public"."invoice"."body"}
+   */
+  RowChecksums(Set<String> xmlColumns) {
+    this.xmlColumns = xmlColumns;
+  }
 
   /** Returns the names, without quotes, of the tables that have other rows there, or are gone. */
   List<String> differencesFrom(RowChecksums other) {
@@ -83,12 +95,15 @@ final class RowChecksums {
   private void readRows(List<String> names) throws IOException {
     long[] columns =
         names.stream().skip(2).mapToLong(name -> hash(FNV_OFFSET, name.getBytes(UTF_8))).toArray();
+    String table = String.join(".", names.subList(0, 2));
+    List<Boolean> isXml =
+        names.stream().skip(2).map(name -> xmlColumns.contains(table + "." + name)).toList();
     long sum = 0;
     for (byte first = next(); !isEndOfRows(first); first = next()) {
-      sum += hashRow(first, columns);
+      sum += hashRow(first, columns, isXml);
     }
     // If partitions are loaded through their parent, its name appears once for each of them.
-    sums.merge("table " + String.join(".", names.subList(0, 2)), sum, Long::sum);
+    sums.merge("table " + table, sum, Long::sum);
   }
 
   /** The rows end with {@code \.}, which can't start a row, because backslashes are doubled. */
@@ -97,11 +112,16 @@ final class RowChecksums {
   }
 
   /** Tabs and line breaks in values are escaped, so they always end a field. */
-  private long hashRow(byte first, long[] columns) throws IOException {
+  private long hashRow(byte first, long[] columns, List<Boolean> isXml) throws IOException {
     long row = FNV_OFFSET;
     for (int i = 0; i < columns.length; i++) {
       long field = columns[i];
-      for (byte next = i == 0 ? first : next(); next != '\t' && next != '\n'; next = next()) {
+      byte next = i == 0 ? first : next();
+      while (next == '\\' && isXml.get(i) && hasNext() && buffer[position] == 'n') {
+        position++;
+        next = next();
+      }
+      for (; next != '\t' && next != '\n'; next = next()) {
         field = hash(field, next);
       }
       row += mix(field);

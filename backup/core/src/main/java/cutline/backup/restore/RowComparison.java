@@ -34,6 +34,13 @@ record RowComparison(
           OR NOT (has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE')))
       """;
 
+  private static final String XML_COLUMNS =
+      """
+      SELECT format('"%s"."%s"."%s"', nspname, relname, attname)
+      FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
+      WHERE atttypid = 'xml'::regtype
+      """;
+
   private static final int MAX_LENGTH = 20_000;
 
   /**
@@ -47,8 +54,9 @@ record RowComparison(
     Inventory present = Inventory.read(target);
     Set<DatabaseObject> skipped = skipped(present, excluded, heartbeats);
     boolean withLargeObjects = canReadLargeObjects();
-    RowChecksums saved = new RowChecksums();
-    RowChecksums found = new RowChecksums();
+    Set<String> xmlColumns = Set.copyOf(target.texts(XML_COLUMNS));
+    RowChecksums saved = new RowChecksums(xmlColumns);
+    RowChecksums found = new RowChecksums(xmlColumns);
     Parallel.each(
         List.<RestoreRun.Step>of(
             () -> pgRestore.printRows(loaded.rows(names(skipped), withLargeObjects), saved::read),
