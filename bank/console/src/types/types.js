@@ -34,6 +34,7 @@
  * @property {string} run
  * @property {"live"|"replay"|"simulation"} mode
  * @property {string} title
+ * @property {string|null} bug the planted bug, if any
  * @property {number} seq
  * @property {number} first
  * @property {number} last
@@ -91,7 +92,7 @@
  *
  * @typedef {object} Snapshot
  * @property {string|null} id
- * @property {"COMPLETE"|"INCOMPLETE"|"ABORTED"|"UNDECIDED"} status
+ * @property {"COMPLETE"|"INCOMPLETE"|"ABORTED"|"UNDECIDED"|"UNPROVEN"} status
  * @property {string|null} reason
  * @property {Object<string, number>} balances
  * @property {{from: string, to: string, amounts: number[]}[]} channels
@@ -105,6 +106,8 @@
  * @property {number|null} last
  * @property {Member[]} members
  * @property {string|null} slowest
+ * @property {boolean} lacksEvents whether it has finished, but the log lacks some of its events
+ * @property {string[]} waitingFor the processes that are down while it is undecided
  * @property {{asked: {process: string, at: number, seq: number, balance: number}[], sum: number,
  *     difference: number|null, errors: {missed: number, twice: number}|null}|null} naive
  * @property {Violation[]|null} violations
@@ -116,6 +119,7 @@
  * @property {string|null} lesson
  * @property {string|null} scenario
  * @property {number|null} seed
+ * @property {{message: string, do: string}[]} changes
  * @property {string[]} forks
  *
  * @typedef {object} Diagram
@@ -136,8 +140,8 @@
  * @property {number|null} sent
  * @property {number|null} received
  * @property {number|null} caused the `record` event that the transfer caused, if any
- * @property {string[]} forward
  * @property {string[]} backward
+ * @property {string[]} recorded
  *
  * @typedef {object} DiagramCut
  * @property {string} snapshot
@@ -164,11 +168,10 @@
  * @property {string} log
  * @property {string} title
  * @property {number} last
- * @property {string|null} outcome
+ * @property {boolean} changed whether it differs from its scenario
  * @property {string[]} lost
  * @property {Caption[]} captions
  * @property {Violation[]} violations
- * @property {string|null} change how it differs from its scenario, as a sentence
  */
 
 export {};

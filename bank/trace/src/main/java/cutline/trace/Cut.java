@@ -49,6 +49,10 @@ public final class Cut {
    * Such a message makes the cut inconsistent.
    */
   public boolean crossesBackward(LoggedMessage message) {
-    return message.sent() != null && !isBefore(message.sent()) && isBefore(message.received());
+    return isAfter(message.sent()) && isBefore(message.received());
+  }
+
+  private boolean isAfter(@Nullable Event event) {
+    return event != null && records.containsKey(event.process()) && !isBefore(event);
   }
 }

@@ -10,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,7 @@ public final class LogVerifier {
 
   private final EventLog log;
   private final List<LoggedMessage> all;
+  private final List<LoggedMessage> copies;
   private final Map<String, Cut> cuts = new LinkedHashMap<>();
   private final Map<String, List<Violation>> repeatedRecords = new HashMap<>();
   private final Map<String, Map<String, Event>> complete = new HashMap<>();
@@ -30,20 +33,22 @@ public final class LogVerifier {
   private final Map<Long, VectorClock> atRecord = new HashMap<>();
   private final List<Violation> ofLog = new ArrayList<>();
   private final List<Verdict> verdicts = new ArrayList<>();
-  private final Map<String, Event> gaps = new LinkedHashMap<>();
+  private final Map<String, NavigableMap<Long, String>> gaps = new LinkedHashMap<>();
   private final Map<String, List<Event>> restores = new HashMap<>();
 
   private LogVerifier(EventLog log) {
     this.log = log;
     LoggedMessages messages = new LoggedMessages(log);
     this.all = messages.all();
+    this.copies = messages.repeated();
     read();
-    for (Event repeated : messages.repeated()) {
-      ofLog.add(
-          new Violation(
-              Law.MESSAGES_ARRIVE_ONCE,
-              "event %d receives a message for the second time: %s"
-                  .formatted(repeated.seq(), EventText.line(repeated))));
+    for (LoggedMessage copy : copies) {
+      String from = copy.channel().from();
+      String to = copy.channel().to();
+      String sentence =
+          "%s received %s from %s a second time (%s)"
+              .formatted(to, content(copy.received()), from, copy.id());
+      ofLog.add(new Violation(Law.MESSAGES_ARRIVE_ONCE, sentence, copy.id(), from, to));
     }
     for (LoggedMessage message : all) {
       if (message.isChanged()) {
@@ -127,7 +132,8 @@ public final class LogVerifier {
               snapshot,
               event.process() + " abandoned the snapshot" + (reason == null ? "" : ": " + reason));
         }
-        case EventDetails.Gap _ -> gaps.putIfAbsent(event.process(), event);
+        case EventDetails.Gap(String reason, Long _) ->
+            gaps.computeIfAbsent(event.process(), _ -> new TreeMap<>()).put(event.seq(), reason);
         case EventDetails.Restore _ ->
             restores.computeIfAbsent(event.process(), _ -> new ArrayList<>()).add(event);
         default -> {}
@@ -152,6 +158,9 @@ public final class LogVerifier {
     private BigInteger inFlight = BigInteger.ZERO;
     private final @Nullable String gap;
 
+    /** Whether the log lacks the receipt of money that was sent just after the cut. */
+    private boolean lacksReceipt;
+
     Judge(Cut cut) {
       this.cut = cut;
       this.snapshot = cut.snapshot();
@@ -159,20 +168,24 @@ public final class LogVerifier {
           cut.records().values().stream().mapToLong(Event::seq).summaryStatistics();
       this.firstRecord = records.getMin();
       this.lastRecord = records.getMax();
-      this.gap = gap();
+      this.gap = gap(log.header().total() == null);
     }
 
     /**
      * Returns the description of a gap in the log that could hide an error in this snapshot, or
-     * {@code null}. A gap is harmless if its process had already finished its part of the snapshot.
+     * {@code null}. A gap is harmless after its process has finished its part. A gap before the cut
+     * can't hide missed money, which is missing from the total, unless it also hides a receipt of
+     * money that is counted twice.
      */
-    private @Nullable String gap() {
+    private @Nullable String gap(boolean alsoBeforeTheCut) {
       Map<String, Event> done = complete.getOrDefault(snapshot, Map.of());
-      for (Event first : gaps.values()) {
-        Event end = done.get(first.process());
-        if ((end == null || first.seq() < end.seq())
-            && first.details() instanceof EventDetails.Gap(String reason, Long _)) {
-          return "the log has a gap at %s: %s".formatted(first.process(), reason);
+      for (var ofProcess : gaps.entrySet()) {
+        Event record = cut.records().get(ofProcess.getKey());
+        Event end = done.get(ofProcess.getKey());
+        long start = record == null || alsoBeforeTheCut ? 0 : record.seq();
+        var next = ofProcess.getValue().higherEntry(start);
+        if (next != null && (end == null || next.getKey() < end.seq())) {
+          return "the log has a gap at %s: %s".formatted(ofProcess.getKey(), next.getValue());
         }
       }
       return null;
@@ -187,6 +200,7 @@ public final class LogVerifier {
       Map<String, Event> done = complete.getOrDefault(snapshot, Map.of());
       missing.removeIf(process -> done.containsKey(process) && cut.records().containsKey(process));
       all.forEach(this::check);
+      copies.forEach(this::count);
       if (!missing.isEmpty()) {
         return verdict(
             Verdict.Status.INCOMPLETE,
@@ -201,7 +215,7 @@ public final class LogVerifier {
       String doubt =
           gap == null && log.header().total() != null && balances() == null
               ? "the log lacks the balance of a process, so its total can't be checked"
-              : gap;
+              : lacksReceipt ? gap(true) : gap;
       return verdict(doubt == null ? Verdict.Status.CONSISTENT : Verdict.Status.UNPROVEN, doubt);
     }
 
@@ -226,26 +240,35 @@ public final class LogVerifier {
       return sum;
     }
 
+    /** Adds the message to the money in flight if the snapshot has recorded it. */
+    private boolean count(LoggedMessage message) {
+      boolean recorded = message.recorded().contains(snapshot);
+      if (recorded) {
+        inFlight = inFlight.add(BigInteger.valueOf(requireNonNull(message.amount())));
+      }
+      return recorded;
+    }
+
     private void check(LoggedMessage message) {
       Long amount = isUnrelated(message) ? null : message.amount();
       if (amount == null || isUndone(message.sent()) || isUndone(message.received())) {
         return;
       }
-      boolean recorded = message.recorded().contains(snapshot);
-      if (recorded) {
-        inFlight = inFlight.add(BigInteger.valueOf(amount));
-      }
+      boolean recorded = count(message);
       if (cut.crossesForward(message)) {
         crossing.add(
             new InFlightTransfer(
                 message.channel().from(), message.channel().to(), message.id(), amount));
-        // If the event in which the message was received is missing from the log, the snapshot may
-        // still have counted the message.
-        if (!recorded && (message.received() != null || gap == null)) {
+        if (message.received() != null && !recorded) {
           report(
               Law.CHANNEL_STATE_IS_WHAT_CROSSES,
               "%3$s missed %1$s: %2$s sent it before its own cut, %3$s received it after its own"
                   + " cut (%4$s)",
+              message);
+        } else if (message.received() == null && gap(true) == null) { // A gap may hide the receipt.
+          report(
+              Law.CHANNEL_STATE_IS_WHAT_CROSSES,
+              "%3$s missed %1$s: %2$s sent it before its own cut, but it didn't arrive (%4$s)",
               message);
         }
         Event end = complete.getOrDefault(snapshot, Map.of()).get(message.channel().to());
@@ -267,6 +290,8 @@ public final class LogVerifier {
                 ? "%3$s counted %1$s from %2$s twice: in its balance and as in flight (%4$s)"
                 : "%3$s counted %1$s as in flight, but %2$s sent it after its own cut (%4$s)",
             message);
+      } else {
+        lacksReceipt |= message.received() == null;
       }
     }
 

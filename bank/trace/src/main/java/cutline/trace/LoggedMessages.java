@@ -12,7 +12,7 @@ public final class LoggedMessages {
   private record Key(Channel channel, String id) {}
 
   private final Map<Key, LoggedMessage> messages = new LinkedHashMap<>();
-  private final List<Event> repeated = new ArrayList<>();
+  private final List<LoggedMessage> repeated = new ArrayList<>();
 
   public LoggedMessages(EventLog log) {
     for (Event event : log.events()) {
@@ -24,11 +24,12 @@ public final class LoggedMessages {
         case EventDetails.Incoming incoming -> {
           Key key = new Key(new Channel(incoming.from(), event.process()), incoming.message());
           LoggedMessage sent = messages.get(key);
+          LoggedMessage received =
+              new LoggedMessage(key.channel(), key.id(), sent == null ? null : sent.sent(), event);
           if (sent != null && sent.received() != null) {
-            repeated.add(event);
+            repeated.add(received);
           } else {
-            Event sending = sent == null ? null : sent.sent();
-            messages.put(key, new LoggedMessage(key.channel(), key.id(), sending, event));
+            messages.put(key, received);
           }
         }
         default -> {}
@@ -41,8 +42,8 @@ public final class LoggedMessages {
     return new ArrayList<>(messages.values());
   }
 
-  /** Returns the events in which a process received a message for the second time. */
-  public List<Event> repeated() {
+  /** Returns a copy of a message for each time that it was received again. */
+  public List<LoggedMessage> repeated() {
     return repeated;
   }
 }

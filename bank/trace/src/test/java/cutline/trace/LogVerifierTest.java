@@ -196,9 +196,36 @@ class LogVerifierTest {
   }
 
   @Test
-  void snapshotAfterAGapIsUnproven() {
-    history.record("B", "0").then("D", new EventDetails.Gap("3 events"));
+  void aGapBeforeTheCutDoesNotMatterIfTheTotalIsRight() {
+    history.send("B", "D", 40);
+    history.with("D", 90).then("D", new EventDetails.Gap("its receipt"));
+    history.record("B", "0").record("D", "0").complete("0", "B", "D");
+    assertThat(verdict().status()).isEqualTo(Verdict.Status.CONSISTENT);
+    assertThat(LogVerifier.of(Histories.log(List.of("B", "D"), null, history.events())).verdicts())
+        .extracting(Verdict::status)
+        .containsExactly(Verdict.Status.UNPROVEN);
+  }
+
+  @Test
+  void aGapBeforeTheCutHidesNoMissedMoney() {
+    history.send("B", "D", 40);
+    history.then("D", new EventDetails.Gap("its log starts here"));
+    history.record("B", "0").record("D", "0").complete("0", "B", "D");
+    assertThat(sentences()).singleElement().asString().contains("adds up to $110");
+  }
+
+  @Test
+  void aGapBeforeTheCutMayHideTwoErrorsThatCancelOut() {
+    history.record("B", "0").send("B", "D", 5);
+    history.then("D", new EventDetails.Gap("it received that $5, and sent $5 that nobody counts"));
     history.record("D", "0").complete("0", "B", "D");
+    assertThat(verdict().status()).isEqualTo(Verdict.Status.UNPROVEN);
+  }
+
+  @Test
+  void aGapDuringTheRecordingLeavesTheSnapshotUnproven() {
+    history.record("B", "0").record("D", "0").then("D", new EventDetails.Gap("3 events"));
+    history.complete("0", "B", "D");
     assertThat(verdict().status()).isEqualTo(Verdict.Status.UNPROVEN);
     assertThat(verdict().reason()).isEqualTo("the log has a gap at D: 3 events");
   }

@@ -3,10 +3,8 @@ package cutline.console.lesson;
 import cutline.bank.config.ConfigurationException;
 import cutline.console.log.LogShape;
 import cutline.core.Channel;
-import cutline.simulation.BrokenLaw;
 import cutline.simulation.EventTrace;
 import cutline.simulation.SimulatedWorld;
-import cutline.simulation.WorldOutcome;
 import cutline.simulation.plan.Plan;
 import cutline.simulation.scenario.Delays;
 import cutline.simulation.scenario.MessageChanges;
@@ -39,8 +37,7 @@ public sealed interface Scenario {
    */
   Run run(@Nullable Long seed, MessageChanges changes) throws ConfigurationException;
 
-  /** If something went wrong in the run, {@code outcome} describes the problem in a sentence. */
-  record Run(LogShape shape, EventLog log, List<LogCaption> captions, @Nullable String outcome) {
+  record Run(LogShape shape, EventLog log, List<LogCaption> captions) {
 
     public LogVerifier verification() {
       return LogVerifier.of(log);
@@ -78,10 +75,7 @@ public sealed interface Scenario {
       ScenarioRun run = ScenarioRun.changed(name, topology, script, drawn, seed, changes);
       SortedSet<Channel> channels = new TreeSet<>(topology.topology().channels().keySet());
       return new Run(
-          new LogShape(run.log().header(), channels, topology.tokens()),
-          run.log(),
-          run.captions(),
-          run.outcome());
+          new LogShape(run.log().header(), channels, topology.tokens()), run.log(), run.captions());
     }
   }
 
@@ -101,15 +95,13 @@ public sealed interface Scenario {
     public Run run(@Nullable Long seed, MessageChanges changes) {
       Plan plan = seed == null ? file.plan() : file.plan().with(seed);
       EventTrace trace = new EventTrace(name, plan);
-      WorldOutcome outcome = SimulatedWorld.run(plan, file.plant(), trace);
+      SimulatedWorld.run(plan, file.plant(), trace);
       EventLog log = trace.log();
-      BrokenLaw broken = outcome.broken();
       return new Run(
           new LogShape(
               log.header(), new TreeSet<>(plan.topology().channels().keySet()), plan.opening()),
           log,
-          captions(log, file.captions()),
-          broken == null ? null : broken.sentence());
+          captions(log, file.captions()));
     }
 
     private static List<LogCaption> captions(EventLog log, List<WorldFile.TimedCaption> timed) {

@@ -1,21 +1,34 @@
 package cutline.console.log;
 
+import cutline.bank.domain.BankSnapshot;
 import cutline.trace.Event;
 import cutline.trace.EventDetails;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the newest snapshots in a log, with one {@link SnapshotTrack} for each. */
 final class SnapshotHistory {
 
   private static final int MAX_SNAPSHOTS = 1_000;
+  private static final int MAX_EARLY = 256;
 
   private final LogShape shape;
   private final @Nullable Instant logStart;
   private final LinkedHashMap<String, SnapshotTrack> tracks = new LinkedHashMap<>();
+  private final Set<String> down = new HashSet<>();
+
+  /** Each process's latest gap, which may hide its part of a snapshot that the log shows later. */
+  private final Map<String, Event> gaps = new HashMap<>();
+
+  /** The results that have overtaken all events of their snapshots, by id. */
+  private final LinkedHashMap<String, BankSnapshot> early = new LinkedHashMap<>();
 
   SnapshotHistory(LogShape shape, @Nullable Instant logStart) {
     this.shape = shape;
@@ -27,8 +40,13 @@ final class SnapshotHistory {
    */
   @Nullable SnapshotTrack apply(Event event) {
     switch (event.details()) {
-      case EventDetails.Restore _, EventDetails.Gap _ ->
-          tracks.values().forEach(track -> track.apply(event));
+      case EventDetails.Kill _ -> down.add(event.process());
+      case EventDetails.Restart _ -> down.remove(event.process());
+      case EventDetails.Restore _ -> tracks.values().forEach(track -> track.apply(event));
+      case EventDetails.Gap _ -> {
+        gaps.put(event.process(), event);
+        tracks.values().forEach(track -> track.apply(event));
+      }
       case EventDetails.Receive receive -> {
         for (String snapshot : receive.recorded()) {
           SnapshotTrack track = tracks.get(snapshot);
@@ -54,11 +72,30 @@ final class SnapshotHistory {
   }
 
   private void begin(String snapshot, Event event) {
-    tracks.computeIfAbsent(
-        snapshot, _ -> new SnapshotTrack(shape, logStart, snapshot, event.process(), event.seq()));
+    if (!tracks.containsKey(snapshot)) {
+      var track = new SnapshotTrack(shape, logStart, snapshot, event.process(), event.seq(), down);
+      track.decision = early.remove(snapshot);
+      gaps.values().forEach(track::apply);
+      tracks.put(snapshot, track);
+    }
     if (tracks.size() > MAX_SNAPSHOTS) {
       tracks.pollFirstEntry();
     }
+  }
+
+  /** Adds the bank's result. Returns its snapshot, or {@code null} if the log hasn't reached it. */
+  @Nullable SnapshotTrack decided(BankSnapshot decision) {
+    String id = String.valueOf(decision.snapshot().id());
+    SnapshotTrack track = tracks.get(id);
+    if (track == null) {
+      early.put(id, decision);
+    } else if (track.decision == null) {
+      track.decision = decision;
+    }
+    if (early.size() > MAX_EARLY) {
+      early.pollFirstEntry();
+    }
+    return track;
   }
 
   /**

@@ -1,11 +1,14 @@
 package cutline.console.log;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import cutline.bank.archive.SnapshotJson;
 import cutline.bank.domain.BankSnapshot;
+import cutline.bank.domain.Transfer;
 import cutline.console.log.RecordedPart.RecordedChannel;
 import cutline.core.Channel;
 import cutline.trace.Event;
@@ -18,14 +21,21 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** One snapshot's progress and result, reconstructed from a log's events. */
+/**
+ * One snapshot's progress and result, which is the source of every verdict on the page. The result
+ * is the bank's own, if the bank has reported it. Otherwise, it is added up from the log, but only
+ * if the log has all the snapshot's events: a kill can lose some.
+ */
 @JsonPropertyOrder(
     value = {"schema", "id", "initiator", "status", "reason"},
     alphabetic = true)
@@ -57,6 +67,9 @@ public final class SnapshotTrack {
     @JsonProperty @Nullable Long complete;
     private long completeSeq = Long.MAX_VALUE;
 
+    /** Whether the log has a gap that may hide events of this part. */
+    private boolean hasGap;
+
     /**
      * The number of the event that aborted this part, or {@code Long.MAX_VALUE} if there is none.
      */
@@ -84,19 +97,24 @@ public final class SnapshotTrack {
   private final List<Arrival> arrivals = new ArrayList<>();
   private long last;
   private @Nullable String abort;
-  private @Nullable String gap;
 
-  /**
-   * The result that the initiator reported, if any. It overrides the result that was reconstructed
-   * from the log.
-   */
+  /** The processes that are down at the end of the log. */
+  private final Set<String> down;
+
+  /** The result that the initiator reported, if any. It can arrive before the events. */
   @Nullable BankSnapshot decision;
 
   @Nullable NaiveSum naive;
   @Nullable Verdict verdict;
 
   SnapshotTrack(
-      LogShape shape, @Nullable Instant logStart, String id, String initiator, long first) {
+      LogShape shape,
+      @Nullable Instant logStart,
+      String id,
+      String initiator,
+      long first,
+      Set<String> down) {
+    this.down = down;
     this.shape = shape;
     this.logStart = logStart;
     this.id = id;
@@ -115,6 +133,7 @@ public final class SnapshotTrack {
         part.recorded = event.at();
         part.recordedSeq = seq;
         part.balance = balance;
+        part.hasGap = false;
       }
       case EventDetails.MarkerReceive _ -> {
         if (part.firstMarker == null && !process.equals(initiator)) {
@@ -141,10 +160,8 @@ public final class SnapshotTrack {
         part.endSeq = Math.min(part.endSeq, seq);
         return;
       }
-      case EventDetails.Gap(String reason, Long _) -> {
-        if (part.recorded != null && part.complete == null) {
-          gap = "the log has a gap at %s: %s".formatted(process, reason);
-        }
+      case EventDetails.Gap _ -> {
+        part.hasGap |= part.complete == null;
         return;
       }
       default -> {}
@@ -153,7 +170,7 @@ public final class SnapshotTrack {
   }
 
   boolean isOpen() {
-    return !isWhole() && abort == null;
+    return !isOver() && abort == null;
   }
 
   private RecordedChannel recorded(String from, String to, long seq) {
@@ -169,18 +186,24 @@ public final class SnapshotTrack {
     return new RecordedChannel(from, count, sum);
   }
 
+  /** Returns whether the log has every part from its start to its end. */
   boolean isWhole() {
-    return isWhole(Long.MAX_VALUE - 1);
+    return parts.values().stream()
+        .allMatch(part ->
+            part.complete != null
+                && !part.hasGap
+                && (expected() == null ? part.recorded : part.balance) != null);
   }
 
-  private boolean isWhole(long seq) {
-    return parts.values().stream().allMatch(part -> part.completeSeq <= seq);
+  /** Returns whether every part has ended in the log, or may have ended in a gap. */
+  private boolean isOver() {
+    return parts.values().stream().anyMatch(part -> part.complete != null)
+        && parts.values().stream().allMatch(part -> part.complete != null || part.hasGap);
   }
 
   /** Returns whether the snapshot had been completed or abandoned after event {@code seq}. */
   boolean hasEnded(long seq) {
-    return isWhole(seq)
-        || (decision != null && !isComplete() && last <= seq)
+    return (!status().equals("UNDECIDED") && last <= seq)
         || parts.values().stream().anyMatch(part -> part.endSeq <= seq);
   }
 
@@ -213,7 +236,7 @@ public final class SnapshotTrack {
 
   @JsonProperty
   @Nullable String schema() {
-    return status().equals("UNDECIDED") ? null : SnapshotJson.SCHEMA;
+    return Set.of("UNDECIDED", "UNPROVEN").contains(status()) ? null : SnapshotJson.SCHEMA;
   }
 
   @JsonProperty
@@ -223,19 +246,19 @@ public final class SnapshotTrack {
 
   @JsonProperty
   public String initiator() {
-    return initiator;
+    return decision == null ? initiator : decision.snapshot().initiator();
   }
 
-  /** Returns COMPLETE, INCOMPLETE, ABORTED or UNDECIDED. */
+  /** Returns COMPLETE, INCOMPLETE, ABORTED, UNDECIDED or, if events are missing, UNPROVEN. */
   @JsonProperty
   public String status() {
     if (decision != null) {
       return decision.snapshot().status().name();
     }
     if (isWhole()) {
-      return gap == null ? "COMPLETE" : "INCOMPLETE";
+      return "COMPLETE";
     }
-    return abort == null ? "UNDECIDED" : "ABORTED";
+    return abort != null ? "ABORTED" : isOver() ? "UNPROVEN" : "UNDECIDED";
   }
 
   public boolean isComplete() {
@@ -247,7 +270,21 @@ public final class SnapshotTrack {
     if (decision != null) {
       return decision.snapshot().reason();
     }
-    return isWhole() ? gap : abort;
+    return isWhole() ? null : abort;
+  }
+
+  /** Returns whether the snapshot has finished, but the log lacks some of its events. */
+  @JsonProperty
+  boolean lacksEvents() {
+    return (isComplete() || status().equals("UNPROVEN")) && !isWhole();
+  }
+
+  /** Returns the processes that an undecided snapshot is waiting for, because they are down. */
+  @JsonProperty
+  List<String> waitingFor() {
+    return status().equals("UNDECIDED")
+        ? parts.keySet().stream().filter(down::contains).toList()
+        : List.of();
   }
 
   @JsonProperty
@@ -258,31 +295,43 @@ public final class SnapshotTrack {
         balances.put(part.process, part.balance);
       }
     }
+    if (decision != null && isComplete()) {
+      decision.snapshot().states().forEach((name, state) -> balances.put(name, state.balance()));
+    }
     return balances;
   }
 
   @JsonProperty
-  Collection<Amounts> channels() {
-    Map<Channel, Amounts> amounts = new TreeMap<>();
-    for (Arrival arrival : arrivals) {
-      Channel channel = new Channel(arrival.transfer().from(), arrival.transfer().to());
-      amounts
-          .computeIfAbsent(
-              channel, _ -> new Amounts(channel.from(), channel.to(), new ArrayList<>()))
-          .amounts()
-          .add(arrival.transfer().amount());
+  List<Amounts> channels() {
+    Map<Channel, List<Long>> amounts = new TreeMap<>();
+    if (decision != null && isComplete()) {
+      decision
+          .snapshot()
+          .channels()
+          .forEach((channel, transfers) ->
+              amounts.put(channel, transfers.stream().map(Transfer::amount).toList()));
+    } else {
+      for (Arrival arrival : arrivals) {
+        InFlightTransfer transfer = arrival.transfer();
+        amounts
+            .computeIfAbsent(new Channel(transfer.from(), transfer.to()), _ -> new ArrayList<>())
+            .add(transfer.amount());
+      }
     }
-    return amounts.values();
+    return amounts.entrySet().stream()
+        .filter(each -> !each.getValue().isEmpty())
+        .map(each -> new Amounts(each.getKey().from(), each.getKey().to(), each.getValue()))
+        .toList();
   }
 
   @JsonProperty
-  BigInteger balanceTotal() {
+  public BigInteger balanceTotal() {
     return sum(balances().values());
   }
 
   @JsonProperty
-  BigInteger inFlightTotal() {
-    return sum(arrivals.stream().map(arrival -> arrival.transfer().amount()).toList());
+  public BigInteger inFlightTotal() {
+    return sum(channels().stream().flatMap(channel -> channel.amounts().stream()).toList());
   }
 
   private static BigInteger sum(Collection<Long> amounts) {
@@ -290,18 +339,19 @@ public final class SnapshotTrack {
   }
 
   @JsonProperty
-  @Nullable BigInteger total() {
+  public @Nullable BigInteger total() {
     return isComplete() ? balanceTotal().add(inFlightTotal()) : null;
   }
 
   @JsonProperty
-  @Nullable Long expected() {
+  public @Nullable Long expected() {
     return shape.header().total();
   }
 
   @JsonProperty
-  @Nullable Boolean consistent() {
-    if (decision != null && decision.isInconsistent()) {
+  public @Nullable Boolean consistent() {
+    if ((decision != null && decision.isInconsistent())
+        || (verdict != null && !verdict.violations().isEmpty())) {
       return false;
     }
     BigInteger total = total();
@@ -358,21 +408,16 @@ public final class SnapshotTrack {
     return parts.values();
   }
 
+  /** Returns the process that finished last, or {@code null} if the log doesn't show that. */
   @JsonProperty
   @Nullable String slowest() {
-    String slowest = null;
-    long latest = -1;
-    for (Part part : parts.values()) {
-      // Unfinished parts count as slower than finished parts. The slowest unfinished part is the
-      // part with the fewest closed channels.
-      long rank = Long.MAX_VALUE - (part.recorded == null ? 0 : 1 + part.closed.size());
-      long when = part.complete == null ? rank : part.complete;
-      if (when > latest) {
-        latest = when;
-        slowest = part.process;
-      }
-    }
-    return parts.size() < 2 ? null : slowest;
+    return parts.size() < 2 || !isWhole()
+        ? null
+        : Collections.max(
+                parts.values(),
+                Comparator.comparingLong((Part part) -> requireNonNull(part.complete))
+                    .thenComparingLong(part -> part.completeSeq))
+            .process;
   }
 
   /**

@@ -8,9 +8,7 @@ import cutline.trace.Verdict;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -56,12 +54,6 @@ public final class WatchedLog {
   private final Deque<Signal> signals = new ArrayDeque<>();
   private long lastSignal;
 
-  /**
-   * Inconsistent snapshots whose events haven't arrived yet, by id. The events alone may look
-   * right.
-   */
-  private final SequencedMap<String, BankSnapshot> inconsistent = new LinkedHashMap<>();
-
   private volatile CommandHandler commands = CommandHandler.NONE;
   private volatile boolean brokenOff;
   private @Nullable EventLog unverified;
@@ -105,7 +97,7 @@ public final class WatchedLog {
       if (decided.isWhole()) {
         decided.naive = naive(decided);
       }
-      publish(decided);
+      signal(new Signal("snapshot", decided));
     }
     notifyAll();
   }
@@ -131,28 +123,10 @@ public final class WatchedLog {
   }
 
   public synchronized void decided(BankSnapshot decision) {
-    SnapshotTrack track = snapshots.get(String.valueOf(decision.snapshot().id()));
-    if (track != null && track.decision == null) {
-      boolean wasOpen = track.status().equals("UNDECIDED");
-      track.decision = decision;
-      if (wasOpen) {
-        publish(track);
-      } else if (decision.isInconsistent()) {
-        signal(new Signal("snapshot", track));
-      }
-    } else if (track == null && decision.isInconsistent()) {
-      inconsistent.put(String.valueOf(decision.snapshot().id()), decision);
-      if (inconsistent.size() > MAX_SIGNALS) {
-        inconsistent.pollFirstEntry();
-      }
+    SnapshotTrack track = snapshots.decided(decision);
+    if (track != null) {
+      signal(new Signal("snapshot", track));
     }
-  }
-
-  private void publish(SnapshotTrack decided) {
-    if (decided.decision == null) {
-      decided.decision = inconsistent.remove(decided.id());
-    }
-    signal(new Signal("snapshot", decided));
   }
 
   public synchronized void notice(Notice notice) {

@@ -1,5 +1,6 @@
 package cutline.console.web;
 
+import cutline.console.lesson.Narration;
 import cutline.console.lesson.Scenario;
 import cutline.console.log.WatchedLog;
 import cutline.simulation.scenario.ScenarioRun;
@@ -15,7 +16,7 @@ record SimulationAnswer(
     String log,
     String title,
     long last,
-    @Nullable String outcome,
+    boolean changed,
     List<String> lost,
     List<ScenarioRun.LogCaption> captions,
     List<ViolationAnswer> violations) {
@@ -39,14 +40,17 @@ record SimulationAnswer(
     }
   }
 
-  static SimulationAnswer of(WatchedLog log, Scenario.Run run, List<String> lost) {
+  static SimulationAnswer of(WatchedLog log, Scenario.Run run, Origin origin) {
+    boolean changed = origin.seed() != null || !origin.changes().byMessage().isEmpty();
     return new SimulationAnswer(
         log.info().id(),
         log.info().title(),
         log.last(),
-        run.outcome(),
-        lost,
-        run.captions(),
+        changed,
+        origin.changes().lost(),
+        changed && origin.lesson() != null
+            ? Narration.of(run, origin.changes(), log)
+            : run.captions(),
         violations(run));
   }
 

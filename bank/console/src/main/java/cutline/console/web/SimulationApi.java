@@ -43,6 +43,7 @@ final class SimulationApi {
       @Nullable String lesson,
       @Nullable String scenario,
       @Nullable Long seed,
+      List<MessageChange> changes,
       List<String> forks) {
 
     static LogEntry of(WatchedLogs.Entry entry) {
@@ -52,7 +53,8 @@ final class SimulationApi {
           entry.log().info(),
           lesson,
           origin == null || lesson != null ? null : LogInfo.MAIN,
-          entry.log().shape().header().seed(),
+          origin == null ? null : origin.seed(),
+          origin == null ? List.of() : MessageChange.of(origin.changes()),
           origin == null
               ? List.of()
               : origin.takesChanges() ? List.of("seed", "changes") : List.of("seed"));
@@ -76,6 +78,15 @@ final class SimulationApi {
 
   record MessageChange(
       @Nullable String message, @JsonProperty("do") @Nullable String what, int ticks) {
+
+    static List<MessageChange> of(MessageChanges changes) {
+      return changes.byMessage().entrySet().stream()
+          .map(each ->
+              each.getValue() instanceof Change.Delay(int ticks)
+                  ? new MessageChange(each.getKey(), "delay", ticks)
+                  : new MessageChange(each.getKey(), "drop", 0))
+          .toList();
+    }
 
     Change change() {
       if (message != null && "drop".equals(what)) {
@@ -114,8 +125,9 @@ final class SimulationApi {
     }
     Scenario.Run run = run(origin.scenario(), seed, changes);
     WatchedLog log = origin.watched("s" + number.incrementAndGet(), run);
-    logs.add(log, new Origin(origin.lesson(), origin.title(), origin.scenario(), seed, changes));
-    request.status(201).json(SimulationAnswer.of(log, run, changes.lost()));
+    Origin made = new Origin(origin.lesson(), origin.title(), origin.scenario(), seed, changes);
+    logs.add(log, made);
+    request.status(201).json(SimulationAnswer.of(log, run, made));
   }
 
   private Scenario.Run run(Scenario scenario, @Nullable Long seed, MessageChanges changes)

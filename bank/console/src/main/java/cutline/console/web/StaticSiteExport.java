@@ -129,8 +129,7 @@ public final class StaticSiteExport {
     Scenario.Run run = lesson.scenario().run(seed, changes);
     Origin origin = new Origin(lesson.id(), lesson.title(), lesson.scenario(), seed, changes);
     WatchedLog log = origin.watched(id, run);
-    return answers(
-        new WatchedLogs.Entry(log, origin), SimulationAnswer.of(log, run, changes.lost()));
+    return answers(new WatchedLogs.Entry(log, origin), SimulationAnswer.of(log, run, origin));
   }
 
   private static LogAnswers answers(WatchedLogs.Entry entry, @Nullable SimulationAnswer run) {

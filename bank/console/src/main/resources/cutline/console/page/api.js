@@ -17,7 +17,7 @@ export class ApiError extends Error {
 export function explain(error) {
   return error instanceof ApiError
     ? error.message
-    : `${location.host} no longer answers. If the bank has stopped, run ./cutline demo and open the link it prints.`;
+    : `${location.host} no longer answers. If its program has stopped, start it again, and open the link that it prints.`;
 }
 
 /**
@@ -99,7 +99,7 @@ async function answer(response) {
   }
   if (response.status === 401) {
     sentence =
-      "Open the “Page:” link from the terminal where you started the bank. It works once, in one browser. To share the page, use the “View only:” link.\n\nHas the bank stopped? Start another one and open its page:\n./cutline demo --open";
+      "Open the “Page:” link from the terminal where you started the bank. It works once, in one browser. To share the page, use the “View only:” link.\n\nIf that program has been restarted, it has printed new links.";
   }
   throw new ApiError(response.status, sentence);
 }

@@ -7,6 +7,8 @@ import { Recording } from "./recording.js";
 
 /** @typedef {import("./types.js").Snapshot} Snapshot */
 
+/** How many of the latest snapshots are fetched, beside the one that is shown. */
+const MAX_SNAPSHOTS = 60;
 /** How long a notice is shown, in milliseconds. */
 const NOTICE_DURATION = 9_000;
 /**
@@ -50,6 +52,9 @@ export class App extends EventTarget {
     }
     player.addEventListener("event", (event) => {
       const { type, snapshot } = /** @type {CustomEvent} */ (event).detail;
+      if (type === "restore" && (player.following || player.slow)) {
+        this.pinned = null; // Otherwise, the old snapshot would hide those after the restore.
+      }
       const text = `Restored snapshot ${snapshot}.`;
       // A restore restarts the stream, which may then miss the server's notice. The page therefore shows a notice
       // for the restore events, but only once, although every branch has such an event.
@@ -81,11 +86,10 @@ export class App extends EventTarget {
    *
    * @param {object} scenario the body of the request
    * @param {number} [at]
-   * @param {string|null} [change] how the run differs from the scenario, as a sentence
    */
-  async simulate(scenario, at = 0, change = null) {
+  async simulate(scenario, at = 0) {
     const run = await post("/api/simulations", scenario);
-    this.runs.set(run.log, { ...run, change });
+    this.runs.set(run.log, run);
     await this.refreshLogs();
     await this.open(run.log, at);
   }
@@ -99,13 +103,20 @@ export class App extends EventTarget {
   /** @returns {Promise<boolean>} whether it succeeded */
   async refreshSnapshots() {
     const { player } = this;
-    const snapshots = await get("/api/snapshots", { log: player.log, limit: 60 }).catch(() => null);
+    /** @type {Snapshot[]|null} */
+    const snapshots = await get("/api/snapshots", { log: player.log, limit: MAX_SNAPSHOTS }).catch(() => null);
+    const shown = this.pinned ?? player.state?.newest?.id;
+    if (shown && snapshots?.length === MAX_SNAPSHOTS && !snapshots.some(({ id }) => id === shown)) {
+      snapshots.unshift(...(await get("/api/snapshots", { log: player.log, id: shown }).catch(() => [])));
+      snapshots.sort((a, b) => Number(a.first) - Number(b.first));
+    }
     const done = snapshots !== null && this.player === player;
     if (done) {
       const news = (/** @type {Snapshot[]} */ all) =>
-        all.map(({ id, status, last, durationMicros }) => `${id} ${status} ${last} ${durationMicros}`).join();
+        all.map((one) => [one.id, one.status, one.last, one.durationMicros, one.reason, one.waitingFor]).join();
       const isNew = snapshots.length === 0 || news(snapshots) !== news(this.snapshots);
       this.snapshots = snapshots;
+      this.pinned = snapshots.some(({ id }) => id === this.pinned) ? this.pinned : null;
       if (isNew) {
         this.dispatchEvent(new CustomEvent("snapshots"));
       }
@@ -137,12 +148,9 @@ export class App extends EventTarget {
 
   /** What the pinned snapshot, or else the newest, had recorded at the current position; undefined if it hadn't started. */
   get recording() {
-    const { state, seq } = this.player;
-    if (this.pinned === null) {
-      return state?.newest;
-    }
-    const begun = this.snapshots.find(({ id, first }) => id === this.pinned && Number(first) <= seq);
-    return state?.recordings.get(this.pinned) ?? (begun && Recording.of(begun));
+    const { pinned, result, player } = this;
+    const logged = pinned === null ? player.state?.newest : player.state?.recordings.get(pinned);
+    return result ? Recording.of(result, logged?.step) : logged;
   }
 
   /** The recording, unless the user has cleared it or the bank has been restored since. */
@@ -155,13 +163,14 @@ export class App extends EventTarget {
 
   /** The recording's result, if it was decided before the current position. */
   get result() {
-    return this.#resultOf(this.recording?.id);
+    return this.#resultOf(this.pinned ?? this.player.state?.newest?.id);
   }
 
   /** @param {string|undefined} snapshot */
   #resultOf(snapshot) {
+    const { following, seq } = this.player;
     const result = this.snapshots.find(({ id }) => id === snapshot);
-    return result?.status !== "UNDECIDED" && Number(result?.last) <= this.player.seq ? result : undefined;
+    return result?.status !== "UNDECIDED" && (following || Number(result?.last) <= seq) ? result : undefined;
   }
 
   /** Ends the recordings that have a result, even if the log lacks the last events of a killed branch. */
@@ -169,8 +178,10 @@ export class App extends EventTarget {
     this.player.state?.recordings.forEach((recording) => (recording.running &&= !this.#resultOf(recording.id)));
   }
 
+  /** Deselects the chosen branch or, if there is none, clears the snapshot from the picture. */
   clear() {
-    this.cleared = this.recording?.id;
+    this.cleared = this.chosen === null ? this.recording?.id : this.cleared;
+    this.chosen = null;
     this.dispatchEvent(new CustomEvent("snapshots"));
   }
 
@@ -212,8 +223,8 @@ export class App extends EventTarget {
     }
     await this.present();
     this.player.skipTo(EFFECTS[command]);
-    if (command === "snapshot") {
-      // Whoever takes a snapshot wants to see it.
+    if (command === "snapshot" || command === "restore") {
+      // The user now wants to see what happens next.
       this.pin(null);
     }
     try {

@@ -2,6 +2,7 @@
 
 import { address, withKey } from "./api.js";
 import { h, s, set } from "./dom.js";
+import { CHANGES } from "./fork.js";
 import { exported } from "./site.js";
 
 /** @typedef {import("./app.js").App} App */
@@ -102,16 +103,17 @@ function download(href, name) {
   link.remove();
 }
 
-/** Returns a link to this log, position and screen. Opening a link to a simulation runs it again. @param {App} app */
+/** Returns a link to this log, position, snapshot and screen. Opening a link to a simulation runs it again. @param {App} app */
 export function linkTo(app) {
   const { player } = app;
   const info = app.logs.find((log) => log.id === player.log);
   const t = player.following ? null : player.seq;
+  const changes = info?.changes.map((one) => [one.do, one.message]) ?? [];
   const query =
     info?.mode === "simulation"
-      ? { lesson: info.lesson, scenario: info.lesson ? null : info.scenario, seed: info.seed, t }
-      : { log: player.log === "main" ? null : player.log, t };
-  return new URL(address(location.pathname, query) + location.hash, location.href).href;
+      ? { lesson: info.lesson, scenario: info.scenario, seed: info.seed, ...Object.fromEntries(changes) }
+      : { log: player.log === "main" ? null : player.log };
+  return new URL(address(location.pathname, { ...query, t, snapshot: app.pinned }) + location.hash, location.href).href;
 }
 
 /** @param {App} app */
@@ -129,18 +131,21 @@ export async function copyLink(app) {
 /** Opens the log or simulation that the page's address refers to. @param {App} app */
 export async function openLink(app) {
   const query = new URLSearchParams(location.search);
+  await openLog(app, query);
+  app.pinned = query.get("snapshot");
+}
+
+/** @param {App} app @param {URLSearchParams} query */
+async function openLog(app, query) {
   const number = (/** @type {string} */ name) =>
     /^\d{1,18}$/.test(query.get(name) ?? "") ? Number(query.get(name)) : null;
   const lesson = query.get("lesson");
   const scenario = query.get("scenario");
   const t = number("t");
   if (lesson !== null || scenario !== null) {
-    const seed = number("seed");
+    const changes = CHANGES.filter((one) => query.has(one.do)).map((one) => ({ ...one, message: query.get(one.do) }));
     try {
-      await app.simulate(
-        { ...(lesson === null ? { scenario } : { lesson }), ...(seed === null ? {} : { seed }) },
-        t ?? 0,
-      );
+      await app.simulate({ lesson, scenario, seed: number("seed"), changes }, t ?? 0);
       return;
     } catch {
       app.notify("This link no longer works.", "bad");

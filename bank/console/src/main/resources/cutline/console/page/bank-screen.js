@@ -5,10 +5,11 @@ import "./event-list.js";
 import "./state-table.js";
 import { get } from "./api.js";
 import { h, setText } from "./dom.js";
+import { listed } from "./format.js";
 import { bankLegend } from "./legend.js";
 import { receipt } from "./receipt.js";
 import { snapshotButton } from "./snapshot-button.js";
-import { details } from "./snapshots-screen.js";
+import { details } from "./verdict.js";
 
 /**
  * @typedef {import("./app.js").App} App
@@ -29,6 +30,9 @@ class BankScreen extends HTMLElement {
   #paused = h("p", { class: "paused", role: "status" }, "‖ Transfers are paused");
   #commands = h("div", { class: "commands", role: "group", "aria-label": "Commands" });
   #last = h("div", { class: "last" });
+  #wait = h("span", { role: "status" });
+  #cancel = h("button", { type: "button", onclick: () => this.#app?.command("cancel") }, "Cancel");
+  #waiting = h("p", { class: "waiting", hidden: true }, this.#wait, this.#cancel);
   #why = h("p", { class: "why", role: "status" });
   /** @type {App|null} */
   #app = null;
@@ -43,7 +47,15 @@ class BankScreen extends HTMLElement {
         h("div", { class: "stage" }, this.#stage, this.#table, this.#paused),
         bankLegend(),
       ),
-      h("aside", { "aria-label": "Snapshot and events" }, this.#commands, this.#last, this.#why, this.#events),
+      h(
+        "aside",
+        { "aria-label": "Snapshot and events" },
+        this.#commands,
+        this.#waiting,
+        this.#last,
+        this.#why,
+        this.#events,
+      ),
     );
     this.#stage.addEventListener("choose", (event) => {
       /** @type {App} */ (this.#app).chosen = /** @type {CustomEvent} */ (event).detail;
@@ -77,7 +89,7 @@ class BankScreen extends HTMLElement {
   /** Shows the snapshot's receipt or, if there has been no snapshot, a link to the first lesson. @param {CutState} state */
   #showSnapshot(state) {
     const app = /** @type {App} */ (this.#app);
-    const { player, pictured, result } = app;
+    const { pictured, result } = app;
     if (!state.newest) {
       const begin = async () => {
         const [first] = await get("/api/lessons");
@@ -93,18 +105,15 @@ class BankScreen extends HTMLElement {
     } else if (!pictured) {
       this.#showResult("cleared");
     } else {
-      const snapshot = result ?? (player.following ? app.snapshots.find(({ id }) => id === pictured.id) : undefined);
       const sums = receipt(pictured, state, result);
-      const about = snapshot ? details(snapshot) : "";
+      const about = result ? details(result) : "";
       const cut = h("a", { href: "#space-time" }, "See its cut");
       const naive = h("a", { href: "#compare" }, "Compare with a naive sum");
-      const waits = snapshot?.status === "UNDECIDED" && app.may("cancel");
       this.#showResult(
-        `${pictured.id} ${sums.textContent} ${about} ${waits}`,
+        `${pictured.id} ${sums.textContent} ${about}`,
         h("h2", {}, `Snapshot ${pictured.id}`),
         sums,
         h("p", {}, about),
-        ...(waits ? [h("button", { type: "button", onclick: () => app.command("cancel") }, "Cancel")] : []),
         ...(result?.status === "COMPLETE" ? [cut, " · ", naive] : []),
       );
     }
@@ -134,6 +143,11 @@ class BankScreen extends HTMLElement {
     this.#table.show(state, pictured);
     this.#paused.hidden = !paused;
     this.#showSnapshot(state);
+    // This is about the bank as it is now, even if the picture shows its past.
+    const { id, waitingFor = [] } = app.snapshots.at(-1) ?? {};
+    this.#waiting.hidden = app.player.mode !== "live" || waitingFor.length === 0;
+    this.#cancel.hidden = !app.may("cancel");
+    setText(this.#wait, `Snapshot ${id} is waiting for ${listed(waitingFor)}.`);
     setText(this.#why, (app.player.leisurely && pictured?.step?.sentence) || "");
     if (this.#pause) {
       this.#pause.data = paused ? "Resume transfers" : "Pause transfers";

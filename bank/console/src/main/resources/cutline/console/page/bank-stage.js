@@ -104,7 +104,7 @@ export class BankStage extends HTMLElement {
         // Without animation, a message's place depends only on its turn.
         const place = calm.matches ? 1 - (index + 1) / (queue.length + 1) : flight.place;
         const late = recording?.running && recording.isLate(from, flight);
-        const kind = late ? "late" : recording?.isOpen(from, to) ? "recorded" : "money";
+        const kind = recording && state.willCatch(recording, lane, flight) ? "recorded" : late ? "late" : "money";
         return { lane, flight, place, at: Layout.at(layout.path(from, to), place), amount: flight.amount, kind };
       }),
     );
@@ -213,10 +213,11 @@ export class BankStage extends HTMLElement {
         node.group.setAttribute("aria-label", label);
       }
     }
-    const parts = [...(recording?.parts ?? [])].map(([name, part]) => [name, part.balance, [...part.open]]);
+    const parts = [...(recording?.parts ?? [])].map(([name, part]) => [name, part.balance]);
+    const open = recording ? state.recorded(recording) : [];
     const marked = JSON.stringify([
       recording?.id,
-      recording?.running,
+      open.map(({ from, to }) => [from, to]),
       parts,
       recording?.caught,
       [...state.down],
@@ -227,7 +228,9 @@ export class BankStage extends HTMLElement {
       const lanes = this.#lanes.querySelectorAll(".lane");
       const labels = new Labels(recording?.caught.length ? lanes : [], 6, layout.width - 6);
       layout.places.forEach((center) => labels.avoid(center, layout.radius + 2));
-      this.#marks.replaceChildren(...(recording ? snapshotMarks(recording, layout, labels, lanes.length > 0) : []));
+      this.#marks.replaceChildren(
+        ...(recording ? snapshotMarks(recording, open, layout, labels, lanes.length > 0) : []),
+      );
       for (const name of new Set([...state.down, ...Object.keys(this.said ?? {})])) {
         const text = state.down.has(name) ? "killed" : `answered ${dollars(this.said?.[name])}`;
         const note = this.#marks.appendChild(s("text", { class: "note" }, text));
@@ -266,7 +269,7 @@ export class BankStage extends HTMLElement {
       const radius = this.#radius(flight);
       diamond.setAttribute("transform", `translate(${at.x.toFixed(1)} ${at.y.toFixed(1)}) scale(${radius / 10})`);
       const sum = state.down.has(lane.to) && lane.count > 1 ? `${lane.count} · ${dollars(lane.sum)}` : dollars(amount);
-      setText(text, snapshot === null ? sum : overlap ? snapshot : "marker");
+      setText(text, snapshot === null ? (flight.isCopy ? `${sum} again` : sum) : overlap ? snapshot : "marker");
       const labeled = snapshot === null || overlap || layout.roomy;
       labels.beside(text, labeled ? [Layout.spot(layout.path(lane.from, lane.to), place)] : [], radius + 2);
     });

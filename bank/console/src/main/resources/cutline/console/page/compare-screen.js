@@ -5,7 +5,8 @@ import { get } from "./api.js";
 import { h, setText } from "./dom.js";
 import { nothingYet } from "./snapshot-button.js";
 import { strip } from "./snapshot-strip.js";
-import { counted, dollars, whole } from "./format.js";
+import { counted, dollars, miss } from "./format.js";
+import { verdict } from "./verdict.js";
 
 /**
  * @typedef {import("./app.js").App} App
@@ -20,8 +21,8 @@ const LUCK = "right, by luck";
 class CompareScreen extends HTMLElement {
   #strip = strip("differences", "The naive sum's error at each snapshot", (id) => this.#app?.pin(id));
   #summary = h("p", { class: "summary" });
-  #left = panel("Snapshot", "exact");
-  #right = panel("Naive sum", LUCK);
+  #left = panel("Snapshot");
+  #right = panel("Naive sum");
   #replay = h("button", { type: "button" }, "Play it");
   #none = h("div");
   #body = h("div");
@@ -101,11 +102,11 @@ class CompareScreen extends HTMLElement {
   }
 
   /** @param {Snapshot} snapshot */
-  #describe({ id, balanceTotal, inFlightTotal, naive }) {
+  #describe({ id, balanceTotal, inFlightTotal, consistent, naive }) {
     setText(this.#left.title, `Snapshot ${id}`);
     setText(
       this.#left.story,
-      `${dollars(balanceTotal)} recorded and ${dollars(inFlightTotal)} in flight, each counted once`,
+      `${dollars(balanceTotal)} recorded and ${dollars(inFlightTotal)} in flight${consistent ? ", each counted once" : ""}`,
     );
     setText(
       this.#right.story,
@@ -152,7 +153,7 @@ class CompareScreen extends HTMLElement {
     this.#begin = stretch.begin;
     this.#left.strip.show({
       ...stretch,
-      counts: true,
+      snapshot,
       readings: snapshot.members
         .filter((one) => one.recorded !== null)
         .map((one) => ({
@@ -164,7 +165,6 @@ class CompareScreen extends HTMLElement {
     });
     this.#right.strip.show({
       ...stretch,
-      counts: false,
       readings: asked.map((one) => ({ ...one, before: (event) => event.seq <= one.seq })),
     });
   }
@@ -181,44 +181,42 @@ class CompareScreen extends HTMLElement {
       .reduce((sum, one) => sum + one.sum, 0);
     const done = snapshot.members.every((one) => one.complete !== null && one.complete <= at);
     setText(this.#left.sum, dollars(done ? snapshot.total : balances + flight));
-    verdict(this.#left, done ? Number(snapshot.total) - Number(snapshot.expected) : null, snapshot.expected);
-    if (done && snapshot.consistent === false && snapshot.total === snapshot.expected) {
-      this.#left.verdict.className = "verdict bad";
-      setText(this.#left.verdict, "✗ inconsistent");
-    }
+    judge(this.#left, done ? verdict(snapshot) : null);
     const asked = snapshot.naive?.asked ?? [];
     const read = asked.filter((one) => one.at <= at);
     setText(this.#right.sum, dollars(read.reduce((sum, one) => sum + one.balance, 0)));
-    verdict(this.#right, read.length === asked.length ? (snapshot.naive?.difference ?? 0) : null, snapshot.expected);
+    judge(this.#right, read.length === asked.length ? naiveVerdict(snapshot.naive?.difference ?? null) : null);
   }
 }
 
-/** @param {Panel} panel @param {number|null} off the error, or null while still counting @param {number|null} expected */
-function verdict({ verdict, story, right }, off, expected) {
-  verdict.className = off === null || expected === null ? "verdict" : off === 0 ? "verdict good" : "verdict bad";
-  setText(
-    verdict,
-    off === null ? "counting" : expected === null ? "" : off === 0 ? `✓ ${right}` : `✗ ${difference(off)}`,
-  );
-  story.classList.toggle("ahead", off === null);
+/** @param {Panel} panel @param {ReturnType<typeof verdict>|null} found null while still counting */
+function judge(panel, found) {
+  panel.verdict.className = `verdict ${found?.tone ?? ""}`;
+  setText(panel.verdict, !found ? "counting" : found.tone && `${found.sign} ${found.words}`);
+  panel.story.classList.toggle("ahead", !found);
+}
+
+/** @param {number|null} off null if the bank's total is unknown */
+function naiveVerdict(off) {
+  return { sign: off ? "✗" : "✓", tone: off === null ? "" : off ? "bad" : "good", words: difference(Number(off)) };
 }
 
 /** @param {number} off */
 function difference(off) {
-  return off === 0 ? LUCK : `$${whole(Math.abs(off))} ${off < 0 ? "missing" : "too much"}`;
+  return off === 0 ? LUCK : miss(off);
 }
 
 /** @typedef {ReturnType<typeof panel>} Panel */
 
-/** @param {string} name @param {string} right the verdict if the total is correct */
-function panel(name, right) {
+/** @param {string} name */
+function panel(name) {
   const title = h("h2", {}, name);
   const sum = h("output", { "aria-live": "off" });
   const verdict = h("span", { class: "verdict" });
   const story = h("p", { class: "story" });
   const strip = /** @type {RunStrip} */ (h(/** @type {any} */ ("run-strip")));
   const section = h("section", { "aria-label": name }, title, h("div", { class: "sum" }, sum, verdict), story, strip);
-  return { section, title, sum, verdict, story, strip, right };
+  return { section, title, sum, verdict, story, strip };
 }
 
 customElements.define("compare-screen", CompareScreen);

@@ -2,7 +2,7 @@
 
 import { h, setText } from "./dom.js";
 import { dollars, miss } from "./format.js";
-import { outcome } from "./snapshots-screen.js";
+import { verdict } from "./verdict.js";
 
 /** @typedef {{box: HTMLElement, name: HTMLElement, sum: HTMLElement, verdict: HTMLElement}} Figure */
 
@@ -59,11 +59,10 @@ export class ConservationBar extends HTMLElement {
     this.#snapshot.box.hidden = !recording;
     setText(this.#snapshot.name, `snapshot ${recording?.id}`);
     if (result && !recording?.running) {
-      const [sign, tone, words] = outcome(result);
-      const isOff = result.consistent === false && result.total !== result.expected;
-      judge(this.#snapshot, result.total, result.expected, isOff ? null : tone ? `${sign} ${words}` : words, tone);
+      const { sign, tone, words } = verdict(result);
+      judge(this.#snapshot, result.total, null, tone ? `${sign} ${words}` : words, tone);
     } else {
-      judge(this.#snapshot, null, null, recording?.running ? "under way" : recording?.aborted ? "aborted" : "");
+      judge(this.#snapshot, null, null, recording?.running ? "under way" : "");
     }
     this.#naive.box.hidden = !naive;
     if (naive) {
@@ -80,26 +79,25 @@ export class ConservationBar extends HTMLElement {
 
 /** @param {string} name @param {string} id */
 function figure(name, id) {
-  const [label, sum, verdict] = [
+  const [label, sum, judged] = [
     h("span", {}, name),
     h("span", { id, class: "amount" }),
     h("span", { class: "verdict" }),
   ];
   return {
-    box: h("div", { class: `figure ${id}`, "aria-atomic": true }, label, h("div", {}, sum, verdict)),
+    box: h("div", { class: `figure ${id}`, "aria-atomic": true }, label, h("div", {}, sum, judged)),
     name: label,
     sum,
-    verdict,
+    verdict: judged,
   };
 }
 
 /** @param {Figure} figure @param {number|null} sum @param {number|null} expected @param {string|null} instead what to say instead of a verdict @param {string} [tone] */
 function judge(figure, sum, expected, instead, tone = "") {
   const off = Number(sum) - Number(expected);
-  const verdict = off === 0 ? "right, by luck" : miss(off);
   const said = expected === null ? (instead ?? "") : instead;
   setText(figure.sum, sum === null ? "–" : dollars(sum));
-  setText(figure.verdict, said ?? verdict);
+  setText(figure.verdict, said ?? (off === 0 ? "right, by luck" : `✗ ${miss(off)}`));
   figure.verdict.className = `verdict ${said !== null ? tone : off === 0 ? "good" : "bad"}`;
 }
 

@@ -12,6 +12,7 @@
  * @property {number} seq the event that sent it
  * @property {number} sentAt
  * @property {number} place where it is, from 0 at the sender to 1 at the receiver
+ * @property {boolean} [isCopy] whether it has already arrived once, so that no balance lacks its money
  *
  * @typedef {object} Lane a channel
  * @property {string} from
@@ -21,7 +22,7 @@
  * @property {number} sum their total
  */
 
-import { key } from "./key.js";
+import { key, messageOf } from "./key.js";
 import { Recording } from "./recording.js";
 import { step } from "./steps.js";
 
@@ -32,11 +33,17 @@ export class CutState {
   /** Whether the log is from real branches. A simulation may have a planted bug, so only its events count. */
   #real;
   #lost;
+  #hasBug;
+  /** @type {Map<string, TraceEvent[]>|null} each transfer's later receipts; null in a live log, which may not have them yet */
+  #receipts;
 
   /** @param {import("./types.js").StateJson} json @param {string[]} lost ids of dropped messages, which are not shown */
   constructor(json, lost) {
     this.#real = json.mode !== "simulation";
     this.#lost = lost;
+    this.#hasBug = json.bug !== null;
+    const receipts = json.events.filter(({ type }) => type === "receive");
+    this.#receipts = json.mode === "live" ? null : Map.groupBy(receipts, messageOf);
     this.seq = json.seq;
     this.at = json.at;
     this.restoredAt = json.restoredAt;
@@ -106,6 +113,25 @@ export class CutState {
     return type.endsWith("receive") ? this.lane(from, process)?.queue.find(({ id }) => id === message) : undefined;
   }
 
+  /**
+   * Whether a snapshot is going to catch a transfer. Only a live bank's future is predicted, from the algorithm.
+   *
+   * @param {Recording} recording @param {Lane} lane @param {Flight} flight
+   */
+  willCatch(recording, { from, to }, flight) {
+    return this.#receipts
+      ? recording.parts.has(to) && Boolean(this.#receipts.get(flight.key)?.[0]?.recorded?.includes(recording.id))
+      : recording.isOpen(from, to) && !recording.isLate(from, flight);
+  }
+
+  /** The channels that a snapshot is recording. With a planted bug, only the next transfer's receipt can show that. @param {Recording} recording */
+  recorded(recording) {
+    return [...this.lanes.values()].filter((lane) => {
+      const next = lane.queue.find(({ snapshot }) => snapshot === null);
+      return this.#hasBug ? next && this.willCatch(recording, lane, next) : recording.isOpen(lane.from, lane.to);
+    });
+  }
+
   /** The step that the next event is in a snapshot, if it is one. @param {TraceEvent} event */
   step(event) {
     return this.#concerned(event).reduce(
@@ -149,7 +175,7 @@ export class CutState {
         break;
       case "receive":
       case "marker-receive":
-        this.#take(this.#lane(from, process), message);
+        this.#take(this.#lane(from, process), event);
         break;
       case "kill":
         this.down.add(process);
@@ -200,12 +226,19 @@ export class CutState {
     }
   }
 
-  /** Takes a received message out of its lane, unless it arrives for the second time. @param {Lane} lane @param {string} message */
-  #take(lane, message) {
+  /** Takes a received message out of its lane. If the log receives it again, a copy follows. @param {Lane} lane @param {TraceEvent} event */
+  #take(lane, { message, at }) {
     const index = lane.queue.findIndex(({ id }) => id === message);
-    for (const { amount, snapshot } of index < 0 ? [] : lane.queue.splice(index, 1)) {
-      lane.count -= snapshot === null ? 1 : 0;
-      lane.sum -= amount;
+    for (const flight of index < 0 ? [] : lane.queue.splice(index, 1)) {
+      if (flight.snapshot === null && !flight.isCopy) {
+        lane.count--;
+        lane.sum -= flight.amount;
+      }
+      const receipts = this.#receipts?.get(flight.key) ?? [];
+      receipts.shift();
+      if (receipts.length > 0) {
+        lane.queue.unshift({ ...flight, sentAt: at, place: 0, isCopy: true });
+      }
     }
   }
 

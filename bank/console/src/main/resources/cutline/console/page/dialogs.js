@@ -2,6 +2,9 @@
 
 import { h } from "./dom.js";
 
+/** For how many milliseconds keys are kept for a dialog. It may never open, if the server is gone. */
+const MAX_TYPE_AHEAD = 2_000;
+
 /**
  * @param {string} title
  * @param {Node[]} content
@@ -22,13 +25,14 @@ export function dialog(title, ...content) {
 }
 
 /**
- * Asks the user to choose, for example a branch.
+ * Asks the user to choose, for example a branch. Typing the start of a name moves the focus to it.
  *
  * @param {string} question
  * @param {string[]} names
  * @param {(name: string) => void} then called with the choice; not called if the user closes the dialog
+ * @param {string[]} [ahead] the keys that were pressed before the dialog could open
  */
-export function choose(question, names, then) {
+export function choose(question, names, then, ahead = []) {
   const buttons = names.map((name) =>
     h(
       "button",
@@ -44,25 +48,47 @@ export function choose(question, names, then) {
   );
   const box = dialog(question, h("div", { class: "choices" }, ...buttons));
   buttons[0]?.focus();
+  let typed = "";
+  const find = (/** @type {string} */ start) => names.findIndex((name) => name.toLowerCase().startsWith(start));
+  const type = (/** @type {string} */ key) => {
+    if (/^\S$/.test(key)) {
+      typed = (find(typed + key.toLowerCase()) < 0 ? "" : typed) + key.toLowerCase();
+      // After a name that isn't offered, Enter must not choose another one.
+      (buttons[find(typed)] ?? box.querySelector("form")?.querySelector("button"))?.focus();
+    }
+  };
+  box.addEventListener("keydown", (event) => event.repeat || type(event.key));
+  for (const key of ahead) {
+    if (key === "Enter" && box.open) {
+      /** @type {HTMLElement} */ (document.activeElement).click();
+    } else if (key === "Escape") {
+      box.close();
+    } else {
+      type(key);
+    }
+  }
 }
 
 /**
- * Waits for what a dialog needs. Meanwhile, it catches Enter, which a fast typist means for that dialog.
+ * Waits for what a dialog needs. Meanwhile, it catches the keys that a fast typist means for that dialog.
  *
  * @param {Promise<void>} wait
- * @returns {Promise<boolean>} whether Enter was pressed
  */
-export async function enteredDuring(wait) {
-  let entered = false;
+export async function typedDuring(wait) {
+  /** @type {string[]} */
+  const keys = [];
   const listen = (/** @type {KeyboardEvent} */ event) => {
-    if (event.key === "Enter" && !event.repeat) {
+    if (!event.repeat && !event.ctrlKey && !event.metaKey && /^(.|Enter|Escape)$/.test(event.key)) {
       event.preventDefault();
-      entered = true;
+      event.stopPropagation();
+      keys.push(event.key);
     }
   };
-  document.addEventListener("keydown", listen);
-  await wait.finally(() => document.removeEventListener("keydown", listen));
-  return entered;
+  addEventListener("keydown", listen, true);
+  const stop = () => removeEventListener("keydown", listen, true);
+  setTimeout(stop, MAX_TYPE_AHEAD);
+  await wait.finally(stop);
+  return keys;
 }
 
 /** @param {[string, string][]} keys */

@@ -15,6 +15,7 @@ export class Dots {
   #stamps;
   /** @type {Map<number, import("./stamps.js").Stamp>} */
   #discs = new Map();
+  #usual = 0;
   #largest = 0;
   #maxRadius = 13;
   #scale = 1;
@@ -58,7 +59,9 @@ export class Dots {
 
   /** @param {Disc[]} discs @param {number} usual an amount that gets the largest disc, unless there are larger amounts */
   draw(discs, usual) {
-    const largest = discs.reduce((max, { amount }) => Math.max(max, amount), this.#largest || Math.max(1, usual));
+    const before = usual === this.#usual ? this.#largest : 0; // Another bank needs another scale.
+    const largest = discs.reduce((max, { amount }) => Math.max(max, amount), Math.max(1, before, usual));
+    this.#usual = usual;
     if (largest !== this.#largest) {
       this.#largest = largest;
       this.#discs.clear();

@@ -6,6 +6,9 @@ import { dollars } from "./format.js";
 
 /** @typedef {import("./app.js").App} App */
 
+/** What can happen to a message: it is lost, or late. */
+export const CHANGES = [{ do: "drop" }, { do: "delay", ticks: 3 }];
+
 /** Whether a message can be dropped or delayed. An exported page can change only original runs, whose ids have no `~`. @param {App} app */
 export function mayFork({ logs, player: { log } }) {
   return !log.includes("~") && logs.find(({ id }) => id === log)?.forks.includes("changes");
@@ -22,17 +25,14 @@ export function offerChange(app, { from, to, message, amount }) {
     return;
   }
   const name = `${amount === null ? "the marker" : `the ${dollars(amount)}`} from ${from} to ${to}`;
-  /** @type {Object<string, object>} */
-  const changes = { "had been lost": { do: "drop" }, "had arrived 3 ticks later": { do: "delay", ticks: 3 } };
-  choose(`What if ${name} …`, Object.keys(changes), (text) =>
-    fork(app, { changes: [{ message, ...changes[text] }] }, `What if ${name} ${text}?`),
-  );
+  const texts = CHANGES.map(({ ticks }) => (ticks ? `had taken ${ticks} ticks longer` : "had been lost"));
+  choose(`What if ${name} …`, texts, (text) => fork(app, { changes: [{ message, ...CHANGES[texts.indexOf(text)] }] }));
 }
 
-/** @param {App} app @param {object} changes @param {string} description the changes as a question */
-export async function fork(app, changes, description) {
+/** @param {App} app @param {object} changes */
+export async function fork(app, changes) {
   try {
-    await app.simulate({ log: app.player.log, ...changes }, 0, description);
+    await app.simulate({ log: app.player.log, ...changes });
     app.player.play();
   } catch (error) {
     app.notify(explain(error), "bad");

@@ -10,9 +10,14 @@ export function dollars(amount) {
   return amount < 0 ? `−$${WHOLE.format(-amount)}` : `$${WHOLE.format(amount)}`;
 }
 
-/** The verdict on a wrong total. @param {number} off how much too large it is */
+/** Says how wrong a total is. @param {number} off how much too large it is */
 export function miss(off) {
-  return `✗ ${dollars(Math.abs(off))} ${off < 0 ? "missing" : "too much"}`;
+  return `${dollars(Math.abs(off))} ${off < 0 ? "missing" : "too much"}`;
+}
+
+/** Returns, for example, “A, B and D”. @param {string[]} names */
+export function listed(names) {
+  return new Intl.ListFormat("en-GB").format(names);
 }
 
 /** @param {number} count */

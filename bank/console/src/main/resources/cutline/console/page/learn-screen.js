@@ -62,6 +62,8 @@ class LearnScreen extends HTMLElement {
   #shownStep = -1;
   /** @type {import("./types.js").Diagram|null} */
   #drawn = null;
+  /** @type {string|null|undefined} the snapshot that the diagram highlights; undefined until it is drawn */
+  #cut;
 
   constructor() {
     super();
@@ -230,6 +232,12 @@ class LearnScreen extends HTMLElement {
     const { player, pictured } = /** @type {App} */ (this.#app);
     if (player.state && !this.#lesson.hidden) {
       this.#stage.show(player.state, pictured);
+      // Both pictures show the same snapshot.
+      const cut = pictured?.id ?? this.#drawn?.cuts[0]?.snapshot ?? null;
+      if (this.#drawn && cut !== this.#cut) {
+        this.#cut = cut;
+        this.#diagram.show(player.state.processes, this.#drawn, cut, guilty(this.#run));
+      }
     }
   }
 
@@ -323,7 +331,6 @@ class LearnScreen extends HTMLElement {
       events,
       begin: -500,
       end: time(Infinity) + 500,
-      counts: false,
       readings: asked.map(({ read, after, balance }) => ({
         process: String(read),
         at: (time(after) + time(after + 1)) / 2,
@@ -341,10 +348,8 @@ class LearnScreen extends HTMLElement {
     this.#whatIf.hidden = !this.#drawn?.cuts.length;
     this.#whatIf.replaceChildren(
       this.#straight,
-      button("Other delays", () =>
-        fork(app, { lesson: this.#id, seed }, "What if each message took a different time?"),
-      ),
-      ...(this.#run?.change === null ? [] : [button("Original run", () => this.#start(String(this.#id)))]),
+      button("Other delays", () => fork(app, { lesson: this.#id, seed })),
+      ...(this.#run?.changed ? [button("Original run", () => this.#start(String(this.#id)))] : []),
       mayFork(app) ? h("p", {}, "What if a message was lost or late? Click it.") : "",
     );
   }
@@ -357,17 +362,14 @@ class LearnScreen extends HTMLElement {
     if (app.player !== player) {
       return;
     }
-    const wrong = guilty(run);
-    const cut =
-      diagram.cuts.find((one) => wrong.some(({ sentence }) => sentence.includes(`snapshot ${one.snapshot}`))) ??
-      diagram.cuts[0];
     this.#drawn = diagram;
     this.#lesson.classList.toggle(
       "naive",
       run.captions.some(({ read }) => read),
     );
-    this.#lesson.classList.toggle("plain", !cut);
-    this.#diagram.show(player.state?.processes ?? [], diagram, cut?.snapshot ?? null, wrong);
+    this.#lesson.classList.toggle("plain", diagram.cuts.length === 0);
+    this.#cut = undefined;
+    this.update();
     this.#shownStep = -1;
   }
 
@@ -378,7 +380,7 @@ class LearnScreen extends HTMLElement {
 
   async #straighten() {
     const straight = !this.#diagram.classList.contains("straight");
-    this.#diagram.slide(await this.#fetch(straight ? String(this.#drawn?.cuts[0]?.snapshot) : null));
+    this.#diagram.slide(await this.#fetch(straight ? String(this.#cut) : null));
   }
 }
 
@@ -390,15 +392,8 @@ function guilty(run) {
 }
 
 /** Groups captions for the same event into one step, and moves the last caption to the end of the log. @param {Run} run @returns {Step[]} */
-function steps({ captions, last, outcome, change, violations }) {
-  const well = violations.length === 0 ? "The snapshot is exact." : "It goes wrong:";
-  const all =
-    change === null
-      ? captions.filter(({ read }) => !read)
-      : [
-          { after: 0, say: change },
-          { after: last, say: outcome ?? well },
-        ];
+function steps({ captions, last }) {
+  const all = captions.filter(({ read }) => !read);
   /** @type {Step[]} */
   const found = [];
   all.forEach((caption, index) => {

@@ -11,7 +11,7 @@ import "./compare-screen.js";
 import "./learn-screen.js";
 import { App } from "./app.js";
 import { explain, takeKey } from "./api.js";
-import { choose, enteredDuring, help } from "./dialogs.js";
+import { choose, help, typedDuring } from "./dialogs.js";
 import { h, set, setText } from "./dom.js";
 import { offerChange } from "./fork.js";
 import { copyLink, exports, openLink } from "./artefacts.js";
@@ -53,6 +53,8 @@ let fetchedAt = -Infinity;
 let fetched = false;
 /** @type {string|null|undefined} the id of the newest snapshot that the view has reached */
 let reached;
+/** Identifies the snapshots that the screen was last rendered for. */
+let rendered = "";
 
 const tabs = SCREENS.map(([id, name], index) =>
   h("a", { href: `#${id}`, title: `${name} (${index + 1})` }, String(name)),
@@ -99,22 +101,18 @@ async function command(command) {
   } else if (!app.may(command)) {
     app.command(command);
   } else {
-    const entered = await enteredDuring(app.present());
+    const typed = await (app.chosen === null ? typedDuring(app.present()) : app.present().then(() => []));
     const { state } = app.player;
     const down = command === "restart";
     const names = state.processes.filter((name) => state.down.has(name) === down);
     const chosen =
-      app.chosen !== null && names.includes(app.chosen)
-        ? app.chosen
-        : entered || names.length === 1
-          ? names[0]
-          : undefined;
+      app.chosen !== null && names.includes(app.chosen) ? app.chosen : names.length === 1 ? names[0] : undefined;
     if (names.length === 0) {
       app.notify(down ? "All branches are running." : "No branch is running.");
     } else if (chosen !== undefined) {
       app.command(command, chosen);
     } else {
-      choose(down ? "Restart which branch?" : "Kill which branch?", names, (name) => app.command(command, name));
+      choose(down ? "Restart which branch?" : "Kill which branch?", names, (name) => app.command(command, name), typed);
     }
   }
 }
@@ -140,7 +138,7 @@ const actions = [
   { key: "←", name: "Step back (also Page Up)", group: "Playback", act: () => timeline.back() },
   { key: "-", name: "Slower", group: "Playback", act: () => timeline.changeSpeed(-1) },
   { key: "+", name: "Faster", group: "Playback", act: () => timeline.changeSpeed(1) },
-  { key: "End", name: "Back to now", group: "Playback", act: () => app.player.follow() },
+  { key: "End", name: "Back to now", group: "Playback", act: () => timeline.now() },
   ...SCREENS.map(([id, name], index) => ({
     key: String(index + 1),
     name: String(name),
@@ -154,7 +152,7 @@ const actions = [
     act: () => screen()?.key?.("x"),
     possible: () => current === "space-time",
   },
-  { key: "Esc", name: "Clear the snapshot", group: "View", act: () => current === "bank" && app.clear() },
+  { key: "Esc", name: "Deselect, or clear the snapshot", group: "View", act: () => current === "bank" && app.clear() },
   { key: "T", name: "Show as a table", group: "View", act: table },
   { key: "F", name: "Show only the picture", group: "View", act: () => void document.body.classList.toggle("bare") },
   ...exports(app),
@@ -171,21 +169,26 @@ app.addEventListener("act", (event) => command(/** @type {CustomEvent} */ (event
 
 /**
  * The key's name. A US keyboard's name replaces a character that isn't ASCII, such as “ы”, and a symbol on a number
- * key, such as AZERTY's “&”.
+ * key, such as AZERTY's “&”, unless that symbol is a shortcut.
  *
  * @param {KeyboardEvent} event
  */
 function latin({ key, code, shiftKey }) {
-  const usable = /^[ -~]*$/.test(key) && (shiftKey || !code.startsWith("Digit"));
+  const usable = /^[ -~]*$/.test(key) && (shiftKey || /[-+]/.test(key) || !code.startsWith("Digit"));
   return usable ? key : code === "Slash" ? "?" : code.replace(/^(Key|Digit)/, "");
 }
+
+/** Whether a click, and not Tab, has put the focus where it is. Space then pauses, instead of repeating that click. */
+let usesMouse = false;
+document.addEventListener("pointerdown", () => (usesMouse = true));
 
 document.addEventListener("keydown", (event) => {
   const target = /** @type {Element} */ (event.target);
   if (event.ctrlKey || event.metaKey || event.altKey || target.closest("dialog")) {
     return;
   }
-  if (target.matches("input:not([type=range]), textarea, select")) {
+  usesMouse &&= event.key !== "Tab";
+  if (target.matches("select") && !usesMouse) {
     if (event.key === "Escape") {
       /** @type {HTMLElement} */ (target).blur();
     }
@@ -194,9 +197,9 @@ document.addEventListener("keydown", (event) => {
   if (target.matches("input[type=range]") && /^(Arrow|Home)/.test(event.key)) {
     return;
   }
-  const onButton = target.matches("button, a, summary, [role=button]");
+  const onButton = target.matches("[role=menuitem]") || (!usesMouse && target.matches("button, a, summary"));
   const pressed = latin(event);
-  if (screen()?.key?.(pressed)) {
+  if (!event.repeat && screen()?.key?.(pressed)) {
     event.preventDefault();
     return;
   }
@@ -206,7 +209,9 @@ document.addEventListener("keydown", (event) => {
   const action = actions.find((one) => one.key.toUpperCase() === key);
   if (action && !(onButton && event.key === " ")) {
     event.preventDefault();
-    action.act();
+    if (!event.repeat || /^[-+←→]$/.test(key)) {
+      action.act();
+    }
   }
 });
 
@@ -254,12 +259,14 @@ function frame(now) {
     app.endDecided();
     if (reached !== app.player.state.newest?.id) {
       reached = app.player.state.newest?.id;
+      fetched &&= app.snapshots.some(({ id }) => id === reached);
       if (app.player.mode === "live") {
         app.naive = null; // It would look like part of the new snapshot.
       }
-      if (app.player.slow) {
-        screen()?.render?.();
-      }
+    }
+    if (rendered !== `${app.snapshot?.id} ${app.newest?.id}`) {
+      rendered = `${app.snapshot?.id} ${app.newest?.id}`;
+      screen()?.render?.();
     }
     bar.show(app);
     timeline.update();

@@ -1,8 +1,11 @@
-/** Keeps the screen, the lesson and its step in the page's address, so that reloading and Back return there. */
+/** Keeps a lesson's or a link's view in the page's address, so that reloading and Back return there. */
 
 import { linkTo, openLink } from "./artefacts.js";
 
 /** @typedef {import("./app.js").App} App */
+
+/** How often the address is brought up to date, in milliseconds. Browsers refuse frequent changes. */
+const UPDATE_INTERVAL = 400;
 
 const lessonInAddress = () => new URLSearchParams(location.search).get("lesson");
 
@@ -21,7 +24,10 @@ export function followAddress(app, show) {
       history.pushState(null, "", app.lesson === null ? location.pathname + location.hash : linkTo(app));
     }
   });
-  app.addEventListener("step", () => opening === 0 && history.replaceState(null, "", linkTo(app)));
+  const update = () => opening === 0 && location.href !== linkTo(app) && history.replaceState(null, "", linkTo(app));
+  app.addEventListener("step", update);
+  // An address without a query stays short, until the user copies a link.
+  setInterval(() => location.search && update(), UPDATE_INTERVAL);
   show(location.hash.slice(1));
 }
 

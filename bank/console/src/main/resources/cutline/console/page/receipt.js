@@ -1,34 +1,31 @@
 /** Lists what a snapshot has recorded so far, and adds it up. */
 
 import { h } from "./dom.js";
-import { dollars, miss, short } from "./format.js";
+import { dollars, short } from "./format.js";
 import { sum } from "./recording.js";
-import { outcome } from "./snapshots-screen.js";
+import { verdict } from "./verdict.js";
 
 /**
  * @param {import("./recording.js").Recording} recording
  * @param {import("./cut-state.js").CutState} state
  * @param {import("./types.js").Snapshot|undefined} result the snapshot, once it is decided
  */
-export function receipt({ parts, caught, finished, size, aborted }, { processes, expected }, result) {
+export function receipt({ parts, caught, running }, { processes }, result) {
   const balances = sum([...parts.values()].map(({ balance }) => balance ?? 0));
   const inFlight = sum(caught.map(({ amount }) => amount));
-  const total = balances + inFlight;
-  const [sign, tone, word] = result ? outcome(result) : [];
+  const { sign, tone, words } = result ? verdict(result) : {};
   const bottom = h(
     "p",
     { class: "sum" },
     `${dollars(balances)} + ${dollars(inFlight)} caught = `,
-    h("b", {}, dollars(total)),
+    h("b", {}, dollars(balances + inFlight)),
   );
-  if (result ? result.total === null : aborted) {
-    bottom.replaceChildren(`No total: ${word ?? "aborted"}`);
-  } else if (finished < size) {
-    bottom.append(" so far");
-  } else if (expected !== null && total !== expected) {
-    bottom.append(h("b", { class: "bad" }, ` ${miss(total - expected)}`));
-  } else if (result) {
-    bottom.append(h("b", { class: tone }, ` ${sign} ${word}`));
+  if (!result) {
+    bottom.append(running ? " so far" : " in the log");
+  } else if (result.total === null) {
+    bottom.replaceChildren(`No total: ${words}`);
+  } else {
+    bottom.append(h("b", { class: tone }, ` ${sign} ${words}`));
   }
   const branches = processes.map((name) => row(short(name), parts.get(name)?.balance ?? null));
   const channels = caught.map(({ from, to, amount }) => row(`${short(from)} → ${short(to)}`, amount));

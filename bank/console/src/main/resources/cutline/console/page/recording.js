@@ -27,16 +27,26 @@ export class Recording {
     this.size = size;
   }
 
-  /** Returns all that a decided snapshot has recorded. @param {import("./types.js").Snapshot} snapshot */
-  static of({ id, members, channels }) {
-    const recording = new Recording(String(id), members.length);
-    recording.running = false;
-    for (const { process, recordedSeq: seq, balance, complete } of members) {
-      const caught = new Map(channels.filter(({ to }) => to === process).map((one) => [one.from, sum(one.amounts)]));
-      if (seq !== null) {
-        recording.parts.set(process, { seq, balance, open: new Set(), caught, complete: complete !== null });
-      }
+  /**
+   * Returns all that a decided snapshot has recorded, even if the log lacks some of it.
+   *
+   * @param {import("./types.js").Snapshot} snapshot
+   * @param {import("./steps.js").Step|null} [step]
+   */
+  static of({ id, status, members, balances, channels, first }, step = null) {
+    const recording = Object.assign(new Recording(String(id), members.length), { running: false, step });
+    for (const { process, recordedSeq, complete } of members.filter(({ process }) =>
+      Object.hasOwn(balances, process),
+    )) {
+      recording.parts.set(process, {
+        seq: recordedSeq ?? Number(first),
+        balance: balances[process] ?? null,
+        open: new Set(),
+        caught: new Map(),
+        complete: complete !== null || status === "COMPLETE",
+      });
     }
+    channels.forEach(({ from, to, amounts }) => recording.parts.get(to)?.caught.set(from, sum(amounts)));
     return recording;
   }
 

@@ -27,7 +27,7 @@ import { describe } from "./legend.js";
  * @property {number} begin
  * @property {number} end
  * @property {Reading[]} readings
- * @property {boolean} counts whether money in flight between the readings is counted, as a snapshot does
+ * @property {import("./types.js").Snapshot} [snapshot] the snapshot that the readings belong to, if any
  */
 
 /** Length of a lane's dotted ends, in pixels. A message starts or ends there if that is outside the period shown. */
@@ -86,7 +86,11 @@ export class RunStrip extends HTMLElement {
       const { sent, received, from, to } = message;
       const wasSent = sent === null || (readings.get(from)?.before(sent) ?? false);
       const wasReceived = received !== null && (readings.get(to)?.before(received) ?? false);
-      return { ...message, kind: wasSent === wasReceived ? "plain" : wasSent ? "lost" : "twice" };
+      const caught = received?.recorded?.includes(String(stretch.snapshot?.id)) ?? false;
+      const counted = Number(!wasSent) + Number(wasReceived) + Number(caught);
+      // In an exact snapshot, a transfer can seem miscounted only because one of its events is missing.
+      const isRight = counted === 1 || stretch.snapshot?.consistent;
+      return { ...message, kind: isRight ? (caught ? "forward" : "plain") : counted === 0 ? "lost" : "twice" };
     });
     this.#draw();
   }
@@ -152,22 +156,21 @@ export class RunStrip extends HTMLElement {
         x2: late ? width - 8 : this.#x(receivedAt),
         y2: y(to),
       };
-      const style = kind === "lost" && stretch.counts ? "forward" : kind;
       this.#svg.append(
         s(
           "line",
           {
-            class: `message ${style}${early || late ? " outside" : ""}`,
+            class: `message ${kind}${early || late ? " outside" : ""}`,
             "marker-end": `url(#${this.#arrowhead.id})`,
             ...ends,
           },
           s("title", {}, `${from} → ${to}: ${dollars(amount)}`),
         ),
-        s("circle", { class: `sent ${style}`, cx: ends.x1, cy: ends.y1, r: 3.5 }),
+        s("circle", { class: `sent ${kind}`, cx: ends.x1, cy: ends.y1, r: 3.5 }),
       );
       if (kind !== "plain") {
         tags.push({
-          tag: s("text", { class: `tag ${style}` }, `${kind === "twice" ? "2 × " : ""}${dollars(amount)}`),
+          tag: s("text", { class: `tag ${kind}` }, `${kind === "twice" ? "2 × " : ""}${dollars(amount)}`),
           ends,
         });
       }
@@ -176,7 +179,7 @@ export class RunStrip extends HTMLElement {
     const points = stretch.processes.map((name) => readings.get(name)).filter((one) => one !== undefined);
     this.#svg.append(
       s("polyline", {
-        class: stretch.counts ? "cut" : "cut asked",
+        class: stretch.snapshot ? "cut" : "cut asked",
         points: points.map((one) => `${this.#x(one.at).toFixed(1)},${y(one.process)}`).join(" "),
       }),
     );
@@ -185,7 +188,7 @@ export class RunStrip extends HTMLElement {
       const balance = s("text", { class: "state" }, dollars(one.balance));
       labels.near(balance, this.#x(one.at), y(one.process));
       this.#svg.append(
-        stretch.counts
+        stretch.snapshot
           ? s("rect", { class: "read", x: this.#x(one.at) - 6, y: y(one.process) - 6, width: 12, height: 12 })
           : s("circle", { class: "read", cx: this.#x(one.at), cy: y(one.process), r: 6.5 }),
         balance,

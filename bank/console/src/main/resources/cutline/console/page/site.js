@@ -22,7 +22,20 @@ async function file(name) {
 /** @param {string} path @param {Object<string, any>} query or the request's body */
 export async function answer(
   path,
-  { log = "main", lesson, seed, changes, at = 0, after = 0, events: count = 0, limit, types, around, straight },
+  {
+    log = "main",
+    id: wanted,
+    lesson,
+    seed,
+    changes,
+    at = 0,
+    after = 0,
+    events: count = 0,
+    limit,
+    types,
+    around,
+    straight,
+  },
 ) {
   const { logs, lessons } = await file("index");
   if (path === "/api/lessons") {
@@ -50,7 +63,7 @@ export async function answer(
   }
   return {
     "/api/log": { events: next(after).slice(0, limit) },
-    "/api/snapshots": snapshots,
+    "/api/snapshots": snapshots.filter((/** @type {any} */ one) => !wanted || one.id === wanted),
     "/api/diagram": diagrams[`${around ?? ""}/${straight ?? ""}`],
   }[path];
 }

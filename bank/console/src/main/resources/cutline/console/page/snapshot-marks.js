@@ -10,23 +10,22 @@ const TAG_PLACES = [0.78, 0.7, 0.86, 0.62];
 
 /**
  * @param {import("./recording.js").Recording} recording
+ * @param {import("./cut-state.js").Lane[]} open the channels that it is recording
  * @param {Layout} layout
  * @param {import("./labels.js").Labels} labels
  * @param {boolean} hasLanes false if the bank is too large for lanes
  */
-export function snapshotMarks(recording, layout, labels, hasLanes) {
+export function snapshotMarks(recording, open, layout, labels, hasLanes) {
   const { width, height, roomy } = layout;
   const verb = roomy ? "recorded " : layout.radius > 28 ? "was " : "";
   const square = layout.places.size === 4;
   const title = s("text", {}, `snapshot ${recording.id}`);
-  const marks = [tag(title, labels.at(title, square ? width / 2 : 70, 16))];
-  for (const [to, { balance, open }] of recording.parts) {
+  const brackets = hasLanes ? open.map(({ from, to }) => bracket(layout.path(from, to))) : [];
+  const marks = [...brackets, tag(title, labels.at(title, square ? width / 2 : 70, 16))];
+  for (const [to, { balance }] of recording.parts) {
     const at = layout.center(to);
     const label = s("text", {}, verb + dollars(balance));
     marks.push(tag(label, labels.at(label, at.x, at.y + layout.noteOffset(at) - 4)));
-    for (const from of recording.running && hasLanes ? open : []) {
-      marks.unshift(bracket(layout.path(from, to)));
-    }
   }
   let unplaced = 0;
   for (const { from, to, amount } of recording.caught) {

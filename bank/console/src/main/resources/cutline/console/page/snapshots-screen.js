@@ -6,60 +6,20 @@ import { gantt } from "./gantt.js";
 import { nothingYet } from "./snapshot-button.js";
 import { strip } from "./snapshot-strip.js";
 import { rows, table } from "./state-table.js";
+import { details, verdict } from "./verdict.js";
 
 /**
  * @typedef {import("./app.js").App} App
  * @typedef {import("./types.js").Snapshot} Snapshot
  */
 
-/** The most branches that a summary lists. */
-const MAX_NAMES = 9;
-
-/** @param {Snapshot} snapshot @returns {[string, string, string]} symbol, tone and word */
-export function outcome(snapshot) {
-  if (snapshot.status === "UNDECIDED") {
-    return ["…", "", "under way"];
-  }
-  if (snapshot.status !== "COMPLETE") {
-    return ["–", "", snapshot.status.toLowerCase()];
-  }
-  if ((snapshot.violations ?? []).length > 0 || snapshot.consistent === false) {
-    return ["✗", "bad", "inconsistent"];
-  }
-  return snapshot.consistent ? ["✓", "good", "exact"] : ["●", "", "complete"];
-}
-
-/** The order in which the branches recorded; empty if they are too many, or the times don't tell. @param {Snapshot} snapshot */
-function recordingOrder({ members = [] }) {
-  const times = new Set(members.map(({ recorded }) => recorded));
-  if (times.size < 2 || times.size > MAX_NAMES || times.size < members.length || times.has(null)) {
-    return "";
-  }
-  const sorted = [...members].sort((a, b) => Number(a.recorded) - Number(b.recorded));
-  return `recorded in the order ${sorted.map(({ process }) => process).join(", ")}`;
-}
-
 /** The snapshot's result, or what it is waiting for, in one line. @param {Snapshot} snapshot */
 function summary(snapshot) {
-  const [sign, , words] = outcome(snapshot);
+  const { sign, words } = verdict(snapshot);
   const { total, balanceTotal, inFlightTotal } = snapshot;
   const sum =
     total === null ? "" : `${dollars(balanceTotal)} + ${dollars(inFlightTotal)} in flight = ${dollars(total)}, `;
   return [`${sign} ${sum}${words}`, details(snapshot)].filter(Boolean).join(" · ");
-}
-
-/** How the snapshot went, or what it is waiting for. @param {Snapshot} snapshot */
-export function details(snapshot) {
-  const { durationMicros, slowest, reason, violations, status } = snapshot;
-  return [
-    !durationMicros ? "" : duration(durationMicros),
-    status === "COMPLETE" ? recordingOrder(snapshot) : "",
-    !slowest ? "" : status === "UNDECIDED" ? `waiting for ${slowest}` : `${slowest} finished last`,
-    reason ?? "",
-    ...(violations ?? []).map((one) => one.sentence),
-  ]
-    .filter(Boolean)
-    .join(" · ");
 }
 
 class SnapshotsScreen extends HTMLElement {
@@ -121,7 +81,7 @@ class SnapshotsScreen extends HTMLElement {
     this.#follow.hidden = current === undefined;
     const longest = Math.max(1, ...snapshots.map((one) => one.durationMicros ?? 0));
     this.#strip.show(snapshots, current ?? null, (one) => {
-      const [sign, tone, words] = outcome(one);
+      const { sign, tone, words } = verdict(one);
       const bar = h("i", { "aria-hidden": true });
       bar.style.height = `${8 + (40 * (one.durationMicros ?? longest)) / longest}px`;
       return {
@@ -138,7 +98,7 @@ class SnapshotsScreen extends HTMLElement {
   /** @param {Snapshot} snapshot */
   #describe(snapshot) {
     setText(this.#title, `Snapshot ${snapshot.id}`);
-    this.#outcome.className = `verdict ${outcome(snapshot)[1]}`;
+    this.#outcome.className = `verdict ${verdict(snapshot).tone}`;
     setText(this.#outcome, summary(snapshot));
     this.#restore.hidden = snapshot.status !== "COMPLETE" || !this.#app?.may("restore");
     this.#restore.onclick = () => this.#app?.command("restore", null, snapshot.id);

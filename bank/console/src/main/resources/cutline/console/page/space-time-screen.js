@@ -5,6 +5,7 @@ import { explain, get } from "./api.js";
 import { h, setText } from "./dom.js";
 import { dollars } from "./format.js";
 import { snapshotButton } from "./snapshot-button.js";
+import { details, verdict } from "./verdict.js";
 
 /**
  * @typedef {import("./app.js").App} App
@@ -106,7 +107,7 @@ class SpaceTimeScreen extends HTMLElement {
       app.snapshots.map((one) => String(one.id)),
       snapshot,
     );
-    const name = `${player.log} ${snapshot?.id} ${snapshot?.status}`;
+    const name = `${player.log} ${snapshot?.id} ${snapshot?.status} ${snapshot?.last}`;
     const stays = snapshot !== undefined && name === this.#shown;
     if (stays && !slides) {
       return;
@@ -115,7 +116,7 @@ class SpaceTimeScreen extends HTMLElement {
     this.#shown = name;
     try {
       const { log } = player;
-      const straight = stays && this.#pressed ? snapshot?.id : null;
+      const straight = stays && this.#pressed && isWhole(snapshot) ? snapshot?.id : null;
       const diagram = await get("/api/diagram", { log, around: snapshot?.id, straight });
       if (name !== this.#shown) {
         return;
@@ -147,7 +148,7 @@ class SpaceTimeScreen extends HTMLElement {
     }
     this.#choice.value = String(chosen?.id ?? "");
     this.#choice.disabled = ids.length === 0;
-    this.#straight.disabled = ids.length === 0;
+    this.#straight.disabled = !isWhole(chosen);
   }
 
   /** @param {import("./types.js").Diagram} diagram @param {Snapshot|undefined} chosen */
@@ -163,25 +164,24 @@ class SpaceTimeScreen extends HTMLElement {
       this.#verdict.replaceChildren(why, app.may("snapshot") ? snapshotButton(app) : "");
       return;
     }
-    const wrong =
-      cut.violations[0]?.sentence ?? (diagram.straight && !diagram.straight.possible ? diagram.straight.because : null);
-    if (wrong) {
-      this.#verdict.classList.add("bad");
-      setText(this.#verdict, `✗ ${wrong}`);
-    } else if (chosen.total !== null) {
-      const sum = `${dollars(chosen.balanceTotal)} recorded + ${dollars(chosen.inFlightTotal)} in flight = ${dollars(chosen.total)}`;
-      const sign = chosen.consistent === null ? "" : chosen.consistent ? "✓ " : "✗ ";
-      if (sign) {
-        this.#verdict.classList.add(chosen.consistent ? "good" : "bad");
-      }
-      const why = diagram.straight
-        ? "Every arrow still points forward in time, so the cut could have been a single moment. "
-        : "";
-      setText(this.#verdict, sign + why + sum);
-    } else {
-      setText(this.#verdict, chosen.reason ?? `${chosen.id} is under way.`);
-    }
+    const { sign, tone, words } = verdict(chosen);
+    const wrong = cut.violations[0]?.sentence ?? diagram.straight?.because;
+    const why = diagram.straight
+      ? "Every arrow still points forward in time, so the cut could have been a single moment. "
+      : "";
+    const sum = `${dollars(chosen.balanceTotal)} recorded + ${dollars(chosen.inFlightTotal)} in flight = ${dollars(chosen.total)}`;
+    const result = `${sign} ${why}${chosen.total === null ? "" : `${sum}, `}${words}`;
+    this.#verdict.className = `verdict ${wrong ? "bad" : tone}`;
+    setText(
+      this.#verdict,
+      wrong ? `✗ ${wrong}` : [result, !isWhole(chosen) && details(chosen)].filter(Boolean).join(" · "),
+    );
   }
+}
+
+/** Whether the log has a snapshot's whole cut. @param {Snapshot|undefined} snapshot */
+function isWhole(snapshot) {
+  return snapshot?.status === "COMPLETE" && !snapshot.lacksEvents;
 }
 
 customElements.define("space-time-screen", SpaceTimeScreen);

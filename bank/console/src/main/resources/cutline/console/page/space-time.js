@@ -277,7 +277,7 @@ export class SpaceTime extends HTMLElement {
    */
   #message(message, cut, index) {
     const money = message.amount !== null;
-    const forward = cut !== undefined && message.forward.includes(cut.snapshot);
+    const caught = cut !== undefined && message.recorded.includes(cut.snapshot);
     const backward = cut !== undefined && message.backward.includes(cut.snapshot);
     const guilty = this.#guilty.has(key(message.from, message.to, message.message));
     const recordFrom = cut?.records[message.from];
@@ -288,7 +288,7 @@ export class SpaceTime extends HTMLElement {
         : "marker other"
       : backward
         ? "backward"
-        : forward
+        : caught
           ? "forward"
           : future
             ? "future"
@@ -300,11 +300,11 @@ export class SpaceTime extends HTMLElement {
     const hit = s("line", { class: "hit" });
     hit.dataset.index = String(index);
     const about = money ? dollars(message.amount) : `marker for snapshot ${message.snapshot}`;
-    const crossing = backward ? ", sent after the cut but received before it" : forward ? ", in flight at the cut" : "";
+    const crossing = backward ? ", sent after the cut but received before it" : caught ? ", caught in flight" : "";
     hit.append(s("title", {}, `${message.from} → ${message.to}: ${about}${crossing}`));
     const tag = guilty
       ? s("text", { class: "tag wrong" }, `⚠ ${dollars(message.amount)} (${message.message})`)
-      : forward
+      : caught
         ? s("text", { class: "tag" }, dollars(message.amount))
         : null;
     return { message, line, hit, tag };

@@ -26,7 +26,7 @@ export class TimelineBar extends HTMLElement {
   #back = button(icon(BACK), "Back (←)", () => this.back());
   #play = button(icon(PLAY), "Play (space)", () => this.toggle());
   #step = button(icon(STEP), "Step (→)", () => this.step());
-  #newest = button("Back to now", "Jump to the newest event (End)", () => this.#player?.follow());
+  #newest = button("Back to now", "Jump to the newest event (End)", () => this.now());
   #slider = h("input", { type: "range", min: 0, value: 0, "aria-label": "Position in the log" });
   #place = h("output", { class: "place", "aria-live": "off" });
   #time = h("output", { class: "time", "aria-live": "off" });
@@ -101,6 +101,14 @@ export class TimelineBar extends HTMLElement {
     } else {
       this.#player?.back();
     }
+  }
+
+  /** Jumps to the newest event. A live bank continues at its real speed. */
+  now() {
+    if (this.#player?.mode === "live") {
+      this.changeSpeed(-Number(this.#speed.value));
+    }
+    this.#player?.follow();
   }
 
   /** @param {number} steps each doubles the speed, or halves it if it is negative */

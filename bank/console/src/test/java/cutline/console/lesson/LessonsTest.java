@@ -2,15 +2,12 @@ package cutline.console.lesson;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.bank.config.ConfigurationException;
 import cutline.simulation.scenario.Caption;
-import cutline.simulation.scenario.MessageChanges;
 import cutline.simulation.scenario.ScenarioRun.LogCaption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -60,7 +57,8 @@ class LessonsTest {
   @ParameterizedTest
   @MethodSource("lessons")
   void onlyLessonsAboutBugsShowViolations(Lesson lesson) {
-    assertThat(lesson.run().outcome()).isNull();
+    assertThat(lesson.run().verification().verdicts())
+        .allMatch(verdict -> verdict.reason() == null, "could be judged");
     assertThat(lesson.run().verification().violations().isEmpty())
         .isEqualTo(lesson.scenario().bug() == null);
   }
@@ -77,17 +75,5 @@ class LessonsTest {
   void naiveSumsAreAsWrongAsTheLessonsSay() {
     assertThat(sumOfAnswers("naive-loses")).isEqualTo(16);
     assertThat(sumOfAnswers("naive-invents")).isEqualTo(24);
-  }
-
-  @Test
-  void aLessonCanBeRunWithChanges() throws ConfigurationException {
-    Lesson lesson = Objects.requireNonNull(LESSONS.get("marker"));
-    assertThat(lesson.scenario().run(7L, MessageChanges.NONE).verification().violations())
-        .isEmpty();
-    Scenario.Run lost =
-        lesson
-            .scenario()
-            .run(null, new MessageChanges(Map.of("m1", new MessageChanges.Change.Drop())));
-    assertThat(lost.outcome()).contains("abandoned");
   }
 }

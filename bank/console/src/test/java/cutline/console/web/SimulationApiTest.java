@@ -27,7 +27,7 @@ class SimulationApiTest {
     HttpResponse<String> run = simulate("{\"lesson\":\"in-flight\"}");
     assertThat(run.statusCode()).isEqualTo(201);
     assertThat(run.body())
-        .contains("\"log\":\"s1\"", "\"outcome\":null", "\"ask\":", "\"right\":2")
+        .contains("\"log\":\"s1\"", "\"changed\":false", "\"ask\":", "\"right\":2")
         .contains("\"violations\":[]");
     assertThat(console.get("/api/state?log=s1").body())
         .contains("\"mode\":\"simulation\"", "\"total\":20", "\"expected\":20")
@@ -42,14 +42,14 @@ class SimulationApiTest {
     HttpResponse<String> lost =
         simulate("{\"log\":\"s1\",\"changes\":[{\"message\":\"m1\",\"do\":\"drop\"}]}");
     assertThat(lost.statusCode()).isEqualTo(201);
-    assertThat(lost.body()).contains("is abandoned");
+    assertThat(lost.body()).contains("What if the $2 from A to B had been lost?", "is aborted");
     assertThat(console.get("/api/logs").body())
         .containsPattern("\"id\":\"s1\"[^}]*\"forks\":\\[\"seed\",\"changes\"]")
-        .containsPattern("\"id\":\"s2\"[^}]*\"forks\":\\[\"seed\"]");
+        .containsPattern("\"id\":\"s2\"[^}]*\"do\":\"drop\"[^}]*}],\"forks\":\\[\"seed\"]");
     HttpResponse<String> late =
         simulate(
             "{\"log\":\"s1\",\"changes\":[{\"message\":\"m2\",\"do\":\"delay\",\"ticks\":9}]}");
-    assertThat(late.body()).contains("\"outcome\":null");
+    assertThat(late.body()).contains("That makes $20, which is exact.");
     assertThat(simulate("{\"log\":\"s1\",\"seed\":9}").statusCode()).isEqualTo(201);
   }
 

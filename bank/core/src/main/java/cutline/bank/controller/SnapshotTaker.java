@@ -102,6 +102,9 @@ final class SnapshotTaker {
     } else if (snapshot.status() == SnapshotStatus.INCOMPLETE) {
       snapshot = withCause(snapshot);
     }
+    if (progress != null && progress.isCancelled() && !snapshot.isComplete()) {
+      snapshot = withReason(snapshot, "canceled (%s)".formatted(snapshot.reason()));
+    }
     return new BankSnapshot(snapshot, bank.total(), startedAt, answers.took, answers.tag);
   }
 
@@ -235,15 +238,18 @@ final class SnapshotTaker {
         silent.isEmpty()
             ? reachability.missingConnections().map("no connection "::concat)
             : Optional.of("no report from " + String.join(", ", silent));
-    return cause.isEmpty()
-        ? snapshot
-        : new SnapshotResult<>(
-            snapshot.id(),
-            snapshot.initiator(),
-            snapshot.status(),
-            cause.get(),
-            snapshot.states(),
-            snapshot.channels(),
-            snapshot.markers());
+    return cause.map(reason -> withReason(snapshot, reason)).orElse(snapshot);
+  }
+
+  private static SnapshotResult<BranchState, Transfer> withReason(
+      SnapshotResult<BranchState, Transfer> snapshot, String reason) {
+    return new SnapshotResult<>(
+        snapshot.id(),
+        snapshot.initiator(),
+        snapshot.status(),
+        reason,
+        snapshot.states(),
+        snapshot.channels(),
+        snapshot.markers());
   }
 }

@@ -182,7 +182,7 @@ class BankConnectionTest {
     try (BankConnection connection = connect(Duration.ofDays(1))) {
       BankSnapshot snapshot = connection.snapshot("A", impatient);
       assertThat(snapshot.snapshot().status()).isEqualTo(SnapshotStatus.INCOMPLETE);
-      assertThat(snapshot.snapshot().reason()).isEqualTo("no report from C");
+      assertThat(snapshot.snapshot().reason()).isEqualTo("canceled (no report from C)");
       await()
           .atMost(MemoryBank.TIMEOUT)
           .until(() ->

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The layout of a space-time diagram for an excerpt of a log. */
@@ -114,6 +115,7 @@ public record SpaceTimeDiagram(
             Columns.key(cause.from(), event.process(), cause.message()), event.seq());
       }
     }
+    LoggedMessages messages = new LoggedMessages(log);
     return new SpaceTimeDiagram(
         from,
         to,
@@ -123,11 +125,10 @@ public record SpaceTimeDiagram(
             .filter(event -> columns.of(event) >= 0)
             .map(event -> new Place(columns.of(event), event))
             .toList(),
-        new LoggedMessages(log)
-            .all().stream()
-                .filter(message -> isDrawn(message, columns))
-                .map(message -> arrow(message, columns, cuts, caused))
-                .toList(),
+        Stream.concat(messages.all().stream(), messages.repeated().stream())
+            .filter(message -> isDrawn(message, columns))
+            .map(message -> arrow(message, columns, cuts, caused))
+            .toList(),
         drawn);
   }
 

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import cutline.cli.testing.CommandResult;
+import cutline.cli.testing.Program;
 import cutline.cli.testing.Tmux;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -58,7 +61,11 @@ class DemoPageIT {
       Browser.awaitText(page.locator(".total .verdict"), "(not certain)?");
 
       page.keyboard().press("s");
-      Browser.awaitText(page.locator(".last"), ".*waiting for [A-D].*");
+      Browser.awaitText(page.locator(".waiting"), ".*waiting for A.*");
+      page.getByText("Cancel").click();
+      Browser.awaitText(page.locator(".last"), ".*No total.*canceled \\(no report from A\\)");
+      page.keyboard().press("s");
+      Browser.awaitText(page.locator(".waiting:visible"), ".*waiting for A.*");
       assertThat(page.locator("#notices").boundingBox().x)
           .as("notices are beside the picture")
           .isGreaterThanOrEqualTo(page.locator("bank-stage").boundingBox().width);
@@ -81,6 +88,35 @@ class DemoPageIT {
       takeASnapshotAndCompareTheScreens(page);
       tmux.line("q");
       tmux.awaitLine("^Reproduce: .*");
+    }
+  }
+
+  @Test
+  void theSavedLogOfAControllersPageProvesItsSnapshots() throws Exception {
+    try (Program a = Program.start(directory, "branch", "A", "0");
+        Program b = Program.start(directory, "branch", "B", "0")) {
+      Files.writeString(
+          directory.resolve("branches.txt"),
+          "A 127.0.0.1 %d\nB 127.0.0.1 %d\n".formatted(a.port(), b.port()));
+      String arguments =
+          "controller 2000 branches.txt --web=:0 --interval=500ms --every=20ms --delay=300ms";
+      try (Program controller = Program.start(directory, arguments.split(" ", -1))) {
+        Page page = browser.page();
+        page.navigate(
+            controller.awaitErr("Page: .*").err().stream()
+                .filter(line -> line.startsWith("Page: "))
+                .findFirst()
+                .orElseThrow()
+                .substring("Page: ".length()));
+        page.locator("g.node").first().waitFor();
+        page.waitForCondition(() -> snapshots(page).size() > 4);
+        Path log = directory.resolve("saved.ndjson");
+        Files.writeString(log, Browser.answer(page, "/api/export?format=ndjson"));
+        CommandResult checked = CommandResult.run("check", "--json", log.toString());
+        assertThat(checked.out())
+            .doesNotContain("INCONSISTENT")
+            .containsPattern("\"CONSISTENT\".*\"inFlightTotal\":[1-9]");
+      }
     }
   }
 

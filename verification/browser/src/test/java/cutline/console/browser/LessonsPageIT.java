@@ -1,5 +1,6 @@
 package cutline.console.browser;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -19,6 +20,7 @@ import cutline.console.web.StaticSiteExport;
 import cutline.simulation.scenario.Caption;
 import cutline.trace.EventDetails;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -248,16 +250,44 @@ class LessonsPageIT {
   }
 
   @Test
+  void everyRunOfEveryLessonSaysWhatItsLogShows() throws IOException {
+    Page page = browser.page();
+    page.navigate(console.launchLink() + "#learn");
+    page.locator(".card").first().waitFor();
+    page.navigate(
+        page.url().replace("#learn", "api.js")); // This has the key, but no page of its own.
+    try (InputStream script =
+        Objects.requireNonNull(getClass().getResourceAsStream("lessons.js"))) {
+      Map<?, ?> seen = (Map<?, ?>) page.evaluate(new String(script.readAllBytes(), UTF_8));
+      assertThat(seen.get("faults")).isEqualTo(List.of());
+      assertThat(seen.values()).as("%s", seen).noneMatch(Integer.valueOf(0)::equals);
+    }
+    browser.complaints().removeIf(complaint -> complaint.contains("status of 404")); // Its icon
+  }
+
+  @Test
   void aMessageCanBeLostAndTheDelaysChanged() {
     Page page = open("&lesson=marker&t=99"); // The lesson has fewer events.
     page.getByText("Other delays").click();
     Browser.awaitText(page.locator(".caption"), "What if each message took a different time\\?");
+    page.waitForCondition(() -> page.url().contains("seed=1") && !page.url().contains("t=0"));
+    page.reload();
+    Browser.awaitText(page.locator(".caption"), "(What if|Snapshot 0 finds) .*");
+    page.keyboard().press("End");
+    Browser.awaitText(page.locator(".caption"), "Snapshot 0 finds .* \\$20, which is exact.*");
     String changed = log(page);
     page.getByText("Original run").click();
     page.waitForCondition(() -> !log(page).equals(changed));
     page.locator("space-time .hit").first().dispatchEvent("click");
     page.locator("dialog[open] .choices button").first().click();
     Browser.awaitText(page.locator(".caption"), "What if the \\$2 from A to B had been lost\\?");
+    page.keyboard().press("End");
+    page.waitForCondition(() -> page.url().contains("drop=m1"));
+    page.reload();
+    page.locator("space-time .cut.chosen").waitFor();
+    page.keyboard().press("End");
+    Browser.awaitText(page.locator(".caption"), "Snapshot 0 is aborted.* has lost \\$2.*");
+    assertThat(page.locator("space-time .message.forward").count()).isZero();
   }
 
   @Test

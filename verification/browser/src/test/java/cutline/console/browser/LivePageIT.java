@@ -308,7 +308,7 @@ class LivePageIT {
     }
     console.close();
     Browser.awaitText(page.locator(".mode"), "OFFLINE");
-    Browser.awaitText(page.locator("#offline"), ".* no longer answers\\..*\\./cutline demo .*");
+    Browser.awaitText(page.locator("#offline"), ".* no longer answers\\..* start it again.*");
     restart(page, keys);
     try (Trade _ = new Trade(console.log(), 1_000, 200, DELAY)) {
       Browser.awaitText(page.locator(".mode"), "LIVE");

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.BoundingBox;
 import cutline.bank.domain.BankSnapshot;
+import cutline.bank.domain.BranchState;
+import cutline.bank.domain.Transfer;
 import cutline.console.Console;
 import cutline.console.log.Notice;
 import cutline.console.web.AccessKeys;
+import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
@@ -184,6 +187,50 @@ class ReceiptPageIT {
     assertThat(page.locator(".bracket").count()).isZero();
     awaitMarks("snapshot A.1.1", "recorded $1,000");
     assertThat(page.locator("bank-stage .note:text('killed')").isVisible()).isTrue();
+  }
+
+  private void decide() {
+    console
+        .log()
+        .decided(
+            new BankSnapshot(
+                new SnapshotResult<>(
+                    SnapshotId.parse("A.1.1"),
+                    "A",
+                    SnapshotStatus.COMPLETE,
+                    null,
+                    new TreeMap<>(Map.of("A", new BranchState(1_000), "B", new BranchState(973))),
+                    new TreeMap<>(Map.of(new Channel("B", "A"), List.of(new Transfer(27)))),
+                    2),
+                2_000,
+                Instant.EPOCH,
+                Duration.ZERO,
+                0));
+  }
+
+  @Test
+  void aKillThatLosesEventsCostsNoDollar() {
+    bank.lose("B", () -> bank.deliver("AB"));
+    bank.deliverAll();
+    bank.release();
+    await(".sum", "No total: events are missing");
+    decide();
+    await(".sum", EXACT);
+    await(".figure.snapshot", ".*\\$2,000\\s*✓ exact");
+    awaitMarks("snapshot A.1.1", "recorded $1,000", "recorded $973", "B→A caught $27");
+    page.keyboard().press("2");
+    await("p.verdict", "✓ .*= \\$2,000, exact.*lacks some of its events");
+    assertThat(page.locator(".message.backward, .message.guilty").count()).isZero();
+  }
+
+  @Test
+  void theCutIsDrawnAgainWhenItsEventsFollowTheResult() {
+    page.keyboard().press("2");
+    decide();
+    await("p.verdict", "✓ .*= \\$2,000, exact.*lacks some of its events");
+    bank.deliverAll();
+    await("p.verdict", "✓ .*= \\$2,000, exact");
+    assertThat(page.locator(".message.forward").count()).isOne();
   }
 
   @Test

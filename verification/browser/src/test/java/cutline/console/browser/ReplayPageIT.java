@@ -95,6 +95,20 @@ class ReplayPageIT {
   }
 
   @Test
+  void aLinkKeepsTheChosenSnapshotAndTheOtherScreensFollowTheNewest() {
+    Page page = open("&t=135#snapshots");
+    Locator title = page.locator(".titles h2");
+    Browser.awaitText(title, "Snapshot .+");
+    String first = title.textContent();
+    page.keyboard().press("End");
+    page.waitForCondition(() -> !title.textContent().equals(first) && page.url().contains("t=350"));
+    page.locator("[role=option]").first().click();
+    page.waitForCondition(() -> page.url().contains("snapshot=A.1.1"));
+    page.reload();
+    Browser.awaitText(title, "Snapshot A.1.1");
+  }
+
+  @Test
   void keysWorkOnACyrillicKeyboard() {
     Page page = open("&t=100");
     page.locator("g.node").first().waitFor();

@@ -28,6 +28,7 @@ final class ScriptedBank {
   /** The senders whose channels are being recorded, by snapshot and then by branch. */
   private final Map<String, Map<String, Set<String>>> open = new LinkedHashMap<>();
 
+  private String unlogged = "";
   private long now;
   private int messages;
 
@@ -38,7 +39,24 @@ final class ScriptedBank {
   }
 
   void add(String branch, EventDetails details) {
-    collector.take(new LocalEvent(branch, ++now, details));
+    if (!branch.equals(unlogged)) {
+      collector.take(new LocalEvent(branch, ++now, details));
+    }
+  }
+
+  /** Kills and restarts a branch, which loses the events that it had in {@code steps}. */
+  void lose(String branch, Runnable steps) {
+    unlogged = branch;
+    steps.run();
+    unlogged = "";
+    add(branch, new EventDetails.Kill());
+    add(branch, new EventDetails.Gap("a kill"));
+    add(branch, new EventDetails.Restart(balances.get(branch)));
+  }
+
+  /** Adds the events that are waiting for lost ones. */
+  void release() {
+    collector.finish();
   }
 
   void pass(int millis) {

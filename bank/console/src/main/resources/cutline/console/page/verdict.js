@@ -1,0 +1,49 @@
+/** Puts a snapshot's result into words. Every screen takes its verdict from here, and adds up nothing itself. */
+
+import { duration, listed, miss } from "./format.js";
+
+/** @typedef {import("./types.js").Snapshot} Snapshot */
+
+/** The most branches whose order is listed. */
+const MAX_NAMES = 9;
+
+/** @type {Object<string, string>} */
+const WITHOUT_TOTAL = { UNDECIDED: "under way", UNPROVEN: "events are missing" };
+
+/** @param {Snapshot} snapshot @returns {{sign: string, tone: string, words: string}} `tone` is good, bad or empty */
+export function verdict({ status, consistent, total, expected }) {
+  if (consistent === false) {
+    const off = expected === null || total === null ? 0 : total - expected;
+    return { sign: "✗", tone: "bad", words: off === 0 ? "inconsistent" : miss(off) };
+  }
+  if (status !== "COMPLETE") {
+    return { sign: status === "UNDECIDED" ? "…" : "–", tone: "", words: WITHOUT_TOTAL[status] ?? status.toLowerCase() };
+  }
+  return consistent ? { sign: "✓", tone: "good", words: "exact" } : { sign: "●", tone: "", words: "complete" };
+}
+
+/** How the snapshot went, or what it is waiting for. @param {Snapshot} snapshot */
+export function details(snapshot) {
+  const { durationMicros, slowest, reason, violations, status, lacksEvents, waitingFor } = snapshot;
+  return [
+    status === "COMPLETE" && durationMicros && duration(durationMicros),
+    slowest && recordingOrder(snapshot),
+    slowest && `${slowest} finished last`,
+    waitingFor.length > 0 && `waiting for ${listed(waitingFor)}`,
+    lacksEvents && status === "COMPLETE" && "the log lacks some of its events",
+    reason,
+    ...(violations ?? []).map((one) => one.sentence),
+  ]
+    .filter(Boolean)
+    .join(" · ");
+}
+
+/** The order in which the branches recorded; empty if they are too many, or the times don't tell. @param {Snapshot} snapshot */
+function recordingOrder({ members }) {
+  const times = new Set(members.map(({ recorded }) => recorded));
+  if (times.size > MAX_NAMES || times.size < members.length) {
+    return "";
+  }
+  const sorted = [...members].sort((a, b) => Number(a.recorded) - Number(b.recorded));
+  return `recorded in the order ${sorted.map(({ process }) => process).join(", ")}`;
+}

@@ -1,0 +1,149 @@
+package cutline.console.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.bank.domain.BankSnapshot;
+import cutline.console.lesson.Lessons;
+import cutline.console.lesson.Scenario;
+import cutline.simulation.scenario.Delays;
+import cutline.simulation.scenario.ScenarioRun;
+import cutline.trace.Collector;
+import cutline.trace.Event;
+import cutline.trace.EventDetails;
+import cutline.trace.EventJson;
+import cutline.trace.EventLog;
+import cutline.trace.EventLogReader;
+import cutline.trace.LocalEvent;
+import cutline.trace.LogVerifier;
+import cutline.trace.Verdict;
+import java.io.ByteArrayInputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A kill can lose any of a branch's events, and the bank's result can arrive at any time. */
+class SnapshotTrackTest {
+
+  private static final String ID = "A.1.1";
+  private static final int NEVER = -1;
+  private static final LogInfo INFO = new LogInfo("x", LogInfo.Mode.LIVE, "", null, null);
+
+  private record Run(EventLog log, BankSnapshot result) {}
+
+  /** Returns a lesson's run, with the snapshot id that a real bank would log. */
+  private static Run run(String lesson) throws Exception {
+    var ticks = (Scenario.Ticks) Objects.requireNonNull(new Lessons().get(lesson)).scenario();
+    Delays delays = Delays.parse(lesson, Objects.requireNonNull(ticks.delays()));
+    ScenarioRun run = ScenarioRun.of(lesson, ticks.topology(), ticks.script(), delays, null);
+    byte[] text = EventJson.lines(run.log()).replace("\"0\"", '"' + ID + '"').getBytes(UTF_8);
+    return new Run(
+        EventLogReader.read(lesson, new ByteArrayInputStream(text)), run.bankSnapshot(0));
+  }
+
+  /** Returns a log for each stretch of one branch's events, with a gap in its place. */
+  private static List<EventLog> withGaps(EventLog whole) {
+    List<EventLog> logs = new ArrayList<>();
+    for (Event first : whole.events()) {
+      for (Event last : whole.events()) {
+        if (last.seq() >= first.seq() && last.process().equals(first.process())) {
+          logs.add(without(whole, first, last));
+        }
+      }
+    }
+    return logs;
+  }
+
+  private static EventLog without(EventLog whole, Event first, Event last) {
+    List<Event> events = new ArrayList<>();
+    var collector = new Collector(whole.processes(), whole.header().order(), 1_000, events::add);
+    for (Event event : whole.events()) {
+      if (event.equals(last)) {
+        collector.take(new LocalEvent(event.process(), event.at(), new EventDetails.Gap("a kill")));
+      } else if (!event.process().equals(first.process())
+          || event.seq() < first.seq()
+          || event.seq() > last.seq()) {
+        collector.take(new LocalEvent(event.process(), event.at(), event.details()));
+      }
+    }
+    collector.finish();
+    return new EventLog(whole.header(), events);
+  }
+
+  /** Adds the result after {@code resultAt} events, and shows the snapshot after every change. */
+  private static SnapshotTrack watch(
+      EventLog events, BankSnapshot result, int resultAt, Consumer<SnapshotTrack> check) {
+    WatchedLog log = WatchedLog.live(INFO, LogShape.of(events));
+    List<Runnable> steps = new ArrayList<>();
+    events.events().forEach(event -> steps.add(() -> log.add(event)));
+    if (resultAt != NEVER) {
+      steps.add(resultAt, () -> log.decided(result));
+    }
+    for (Runnable step : steps) {
+      step.run();
+      log.snapshots(1, List::copyOf).forEach(check);
+    }
+    return log.snapshots(1, List::getFirst);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "marker-rules, 30, 2",
+    "recording-starts-late, 26, 2",
+    "recording-not-stopped, 34, 4"
+  })
+  void theTotalIsTheBanksOrThereIsNone(String lesson, long total, long inFlight) throws Exception {
+    Run run = run(lesson);
+    Consumer<SnapshotTrack> check =
+        track -> {
+          if (track.isComplete()) {
+            assertThat(track.total()).isEqualTo(total);
+            assertThat(track.inFlightTotal()).isEqualTo(inFlight);
+            assertThat(track.consistent()).isEqualTo(total == 30);
+          } else {
+            assertThat(track.total()).isNull();
+            assertThat(track.consistent()).isNull();
+          }
+        };
+    List<String> statuses = new ArrayList<>();
+    for (EventLog log : withGaps(run.log())) {
+      for (int resultAt = 0; resultAt <= log.events().size(); resultAt++) {
+        assertThat(watch(log, run.result(), resultAt, check).status()).isEqualTo("COMPLETE");
+      }
+      SnapshotTrack alone = watch(log, run.result(), NEVER, check);
+      statuses.add(alone.status());
+      assertThat(alone.lacksEvents()).isEqualTo(!alone.isComplete());
+      assertThat(alone.slowest() == null).isEqualTo(!alone.isComplete());
+      Verdict.Status checked = LogVerifier.of(log).verdicts().getFirst().status();
+      if (alone.isComplete()) {
+        assertThat(checked)
+            .isEqualTo(total == 30 ? Verdict.Status.CONSISTENT : Verdict.Status.INCONSISTENT);
+      } else if (total == 30) {
+        assertThat(checked).isIn(Verdict.Status.UNPROVEN, Verdict.Status.INCOMPLETE);
+      }
+      if (checked == Verdict.Status.INCONSISTENT) {
+        WatchedLog replay = WatchedLog.ended(INFO, LogShape.of(log), log);
+        assertThat(replay.snapshots(1, List::getFirst).consistent()).isFalse();
+      }
+    }
+    assertThat(statuses).containsOnly("COMPLETE", "UNPROVEN");
+  }
+
+  @Test
+  void aSnapshotWaitsForTheBranchesThatAreDownNow() throws Exception {
+    EventLog whole = run("marker-rules").log();
+    WatchedLog log = WatchedLog.live(INFO, LogShape.of(whole));
+    var bank = new Collector(whole.processes(), whole.header().order(), 10, log::add);
+    bank.take(new LocalEvent("B", 1, new EventDetails.Kill()));
+    bank.take(new LocalEvent("C", 2, new EventDetails.Kill()));
+    bank.take(new LocalEvent("A", 3, new EventDetails.RecordState(ID, 10L)));
+    SnapshotTrack track = log.snapshots(1, List::getFirst);
+    assertThat(track.waitingFor()).containsExactly("B", "C");
+    bank.take(new LocalEvent("B", 4, new EventDetails.Restart(10L)));
+    assertThat(track.waitingFor()).containsExactly("C");
+  }
+}
