@@ -81,6 +81,7 @@
  * @property {number|null} balance
  * @property {{from: string, at: number, count: number, sum: number}[]} closed
  * @property {number|null} complete
+ * @property {number|null} aborted
  *
  * @typedef {object} Violation
  * @property {string|null} [snapshot]

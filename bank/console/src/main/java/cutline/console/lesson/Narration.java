@@ -53,7 +53,7 @@ public final class Narration {
               .formatted(dollars(requireNonNull(log.now().balanceTotal())), dollars(inFlight)));
     }
     if (lost > 0) {
-      answers.add("The bank itself has lost %s.".formatted(dollars(lost)));
+      answers.add("By the end, the bank itself has lost %s.".formatted(dollars(lost)));
     }
     captions.add(say(log.last(), String.join(" ", answers)));
     return captions;

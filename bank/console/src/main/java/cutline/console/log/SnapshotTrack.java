@@ -1,6 +1,7 @@
 package cutline.console.log;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -65,6 +66,7 @@ public final class SnapshotTrack {
     @JsonProperty @Nullable Long balance;
     @JsonProperty final List<ClosedChannel> closed = new ArrayList<>();
     @JsonProperty @Nullable Long complete;
+    @JsonProperty @Nullable Long aborted;
     private long completeSeq = Long.MAX_VALUE;
 
     /** Whether the log has a gap that may hide events of this part. */
@@ -151,6 +153,7 @@ public final class SnapshotTrack {
         part.completeSeq = seq;
       }
       case EventDetails.Abort(String _, String reason) -> {
+        part.aborted = requireNonNullElse(part.aborted, event.at());
         part.endSeq = Math.min(part.endSeq, seq);
         if (abort == null) {
           abort = reason == null ? process + " abandoned the snapshot" : reason;

@@ -111,7 +111,7 @@ class CompareScreen extends HTMLElement {
     setText(
       this.#right.story,
       naive?.errors
-        ? `missed ${dollars(naive.errors.missed)} in flight, counted ${dollars(naive.errors.twice)} twice`
+        ? `Asking each branch during this snapshot would have missed ${dollars(naive.errors.missed)} in flight, and counted ${dollars(naive.errors.twice)} twice`
         : "The log doesn't account for every transfer.",
     );
   }

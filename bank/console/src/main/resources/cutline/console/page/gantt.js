@@ -43,13 +43,13 @@ class SnapshotGantt extends HTMLElement {
       return;
     }
     const times = snapshot.members
-      .flatMap((one) => [one.firstMarker, one.recorded, one.complete, ...one.closed.map((c) => c.at)])
+      .flatMap((one) => [one.firstMarker, one.recorded, one.complete ?? one.aborted, ...one.closed.map((c) => c.at)])
       .filter((at) => at !== null);
     const begin = Math.min(...times);
     const last = Math.max(...times);
     const span = last - begin || 1;
     // The bar of an unfinished part extends to the latest event.
-    const end = (/** @type {Member} */ member) => member.complete ?? last;
+    const end = (/** @type {Member} */ member) => member.complete ?? member.aborted ?? last;
     const late = (/** @type {Member} */ member) =>
       member.process === snapshot.slowest ? Infinity : member.complete === null ? last + 1 : end(member);
     const members = [...snapshot.members].sort((a, b) => (late(b) > late(a) ? 1 : -1));

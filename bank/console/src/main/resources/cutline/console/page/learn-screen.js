@@ -328,7 +328,7 @@ class LearnScreen extends HTMLElement {
     const time = (/** @type {number} */ seq) => events[Math.min(seq, events.length) - 1]?.at ?? 0;
     this.#strip.show({
       processes: this.#app?.player.state?.processes ?? [],
-      events,
+      events: events.filter(({ message }) => !this.#run?.lost?.includes(String(message))),
       begin: -500,
       end: time(Infinity) + 500,
       readings: asked.map(({ read, after, balance }) => ({
@@ -345,12 +345,11 @@ class LearnScreen extends HTMLElement {
     const seed = ((app.logs.find((one) => one.id === app.player.log)?.seed ?? 0) % SEEDS) + 1;
     const button = (/** @type {string} */ text, /** @type {() => void} */ act) =>
       h("button", { type: "button", onclick: act }, text);
-    this.#whatIf.hidden = !this.#drawn?.cuts.length;
+    const hasCut = Boolean(this.#drawn?.cuts.length);
     this.#whatIf.replaceChildren(
-      this.#straight,
-      button("Other delays", () => fork(app, { lesson: this.#id, seed })),
+      ...(hasCut ? [this.#straight, button("Other delays", () => fork(app, { lesson: this.#id, seed }))] : []),
       ...(this.#run?.changed ? [button("Original run", () => this.#start(String(this.#id)))] : []),
-      mayFork(app) ? h("p", {}, "What if a message was lost or late? Click it.") : "",
+      hasCut && mayFork(app) ? h("p", {}, "What if a message was lost or late? Click it.") : "",
     );
   }
 
