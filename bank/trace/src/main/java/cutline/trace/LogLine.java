@@ -230,7 +230,11 @@ final class LogLine {
   }
 
   long number(String name, long min) throws EventLogException {
-    return required(name, optionalNumber(name, min), numberFrom(min));
+    Long number = optionalNumber(name, min);
+    if (number == null) {
+      throw missing(name, numberFrom(min));
+    }
+    return number;
   }
 
   @Nullable Long optionalNumber(String name, long min) throws EventLogException {
@@ -271,9 +275,13 @@ final class LogLine {
 
   private <T> T required(String name, @Nullable T value, String allowed) throws EventLogException {
     if (value == null) {
-      throw error("\"%s\" is missing; it must be %s".formatted(name, allowed));
+      throw missing(name, allowed);
     }
     return value;
+  }
+
+  private EventLogException missing(String name, String allowed) {
+    return error("\"%s\" is missing; it must be %s".formatted(name, allowed));
   }
 
   private EventLogException invalid(String name, String shown, String allowed) {

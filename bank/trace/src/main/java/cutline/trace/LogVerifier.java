@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -24,7 +23,8 @@ public final class LogVerifier {
   private static final int MAX_VIOLATIONS = 100;
 
   private final EventLog log;
-  private final List<LoggedMessage> all;
+  private final LoggedMessages messages;
+  private final MessageIndex index;
   private final List<LoggedMessage> copies;
   private final Map<String, Cut> cuts = new LinkedHashMap<>();
   private final Map<String, List<Violation>> repeatedRecords = new HashMap<>();
@@ -38,10 +38,10 @@ public final class LogVerifier {
 
   private LogVerifier(EventLog log) {
     this.log = log;
-    LoggedMessages messages = new LoggedMessages(log);
-    this.all = messages.all();
+    this.messages = new LoggedMessages(log);
     this.copies = messages.repeated();
     read();
+    this.index = new MessageIndex(messages.all(), cuts);
     for (LoggedMessage copy : copies) {
       String from = copy.channel().from();
       String to = copy.channel().to();
@@ -50,7 +50,7 @@ public final class LogVerifier {
               .formatted(to, content(copy.received()), from, copy.id());
       ofLog.add(new Violation(Law.MESSAGES_ARRIVE_ONCE, sentence, copy.id(), from, to));
     }
-    for (LoggedMessage message : all) {
+    for (LoggedMessage message : messages.all()) {
       if (message.isChanged()) {
         ofLog.add(
             new Violation(
@@ -74,6 +74,14 @@ public final class LogVerifier {
 
   public static LogVerifier of(EventLog log) {
     return new LogVerifier(log);
+  }
+
+  public EventLog log() {
+    return log;
+  }
+
+  public LoggedMessages messages() {
+    return messages;
   }
 
   /** Returns the verdicts in the order in which the snapshots started. */
@@ -153,8 +161,6 @@ public final class LogVerifier {
     private final String snapshot;
     private final List<Violation> violations = new ArrayList<>();
     private final List<InFlightTransfer> crossing = new ArrayList<>();
-    private final long firstRecord;
-    private final long lastRecord;
     private BigInteger inFlight = BigInteger.ZERO;
     private final @Nullable String gap;
 
@@ -164,10 +170,6 @@ public final class LogVerifier {
     Judge(Cut cut) {
       this.cut = cut;
       this.snapshot = cut.snapshot();
-      LongSummaryStatistics records =
-          cut.records().values().stream().mapToLong(Event::seq).summaryStatistics();
-      this.firstRecord = records.getMin();
-      this.lastRecord = records.getMax();
       this.gap = gap(log.header().total() == null);
     }
 
@@ -199,7 +201,7 @@ public final class LogVerifier {
       List<String> missing = new ArrayList<>(log.processes().names());
       Map<String, Event> done = complete.getOrDefault(snapshot, Map.of());
       missing.removeIf(process -> done.containsKey(process) && cut.records().containsKey(process));
-      all.forEach(this::check);
+      index.forEachNear(cut, this::check);
       copies.forEach(this::count);
       if (!missing.isEmpty()) {
         return verdict(
@@ -250,7 +252,7 @@ public final class LogVerifier {
     }
 
     private void check(LoggedMessage message) {
-      Long amount = isUnrelated(message) ? null : message.amount();
+      Long amount = message.amount();
       if (amount == null || isUndone(message.sent()) || isUndone(message.received())) {
         return;
       }
@@ -307,27 +309,6 @@ public final class LogVerifier {
           sentence.formatted(
               EventText.dollars(amount == null ? 0 : amount), from, to, message.id());
       violations.add(new Violation(law, text, message.id(), from, to));
-    }
-
-    /**
-     * Quickly rules out messages that were sent and received long before the cut or long after it.
-     * In a long log, this rules out nearly all messages.
-     */
-    private boolean isUnrelated(LoggedMessage message) {
-      Event sent = message.sent();
-      Event received = message.received();
-      boolean far =
-          (isAfter(sent) && (received == null || isAfter(received)))
-              || (isBefore(received) && (sent == null || isBefore(sent)));
-      return far && message.recorded().isEmpty();
-    }
-
-    private boolean isAfter(@Nullable Event event) {
-      return event != null && event.seq() > lastRecord;
-    }
-
-    private boolean isBefore(@Nullable Event event) {
-      return event != null && event.seq() < firstRecord;
     }
 
     /**

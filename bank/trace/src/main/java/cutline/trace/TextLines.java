@@ -1,6 +1,5 @@
 package cutline.trace;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -22,12 +21,19 @@ final class TextLines {
   private final InputStream in;
   private final ByteBuffer bytes = ByteBuffer.allocate(MAX_LINE);
   private final CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
+
+  /** Replaces a buffered stream, which would take a lock for each byte. */
+  private final ByteBuffer unread = ByteBuffer.allocate(MAX_LINE).limit(0);
+
+  /** The line that {@link #schema} has read ahead. */
+  private @Nullable String peeked;
+
   private int line;
   private boolean cutOff;
 
   TextLines(String name, InputStream in) {
     this.name = name;
-    this.in = new BufferedInputStream(in, MAX_LINE);
+    this.in = in;
   }
 
   interface Reading<T> {
@@ -51,12 +57,17 @@ final class TextLines {
 
   @Nullable String next() throws EventLogException, IOException {
     line++;
-    int next = in.read();
+    if (peeked != null) {
+      String text = peeked;
+      peeked = null;
+      return text;
+    }
+    int next = nextByte();
     if (next < 0) {
       return null;
     }
     bytes.clear();
-    for (; next != '\n' && next >= 0; next = in.read()) {
+    for (; next != '\n' && next >= 0; next = nextByte()) {
       if (!bytes.hasRemaining()) {
         throw error("the line is longer than 64 KiB");
       }
@@ -70,12 +81,17 @@ final class TextLines {
     }
   }
 
+  private int nextByte() throws IOException {
+    if (!unread.hasRemaining()) {
+      unread.clear().limit(Math.max(0, in.read(unread.array())));
+    }
+    return unread.hasRemaining() ? Byte.toUnsignedInt(unread.get()) : -1;
+  }
+
   /** Returns the schema that the next line names, if any, without consuming the line. */
   @Nullable String schema() throws EventLogException, IOException {
-    in.mark(MAX_LINE + 1);
-    String text = next();
-    String schema = text == null ? null : LogLine.parse(where(), text).optionalText("schema");
-    in.reset();
+    peeked = next();
+    String schema = peeked == null ? null : LogLine.parse(where(), peeked).optionalText("schema");
     line--;
     return schema;
   }

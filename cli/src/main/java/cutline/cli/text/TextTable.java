@@ -2,6 +2,7 @@ package cutline.cli.text;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jline.utils.AttributedString;
 
 /** Aligns rows of text in columns. Color codes don't count towards a cell's width. */
@@ -19,12 +20,14 @@ public final class TextTable {
    * {@code figures} is the index of the first column with numbers, which are aligned to the right.
    */
   public static List<String> lines(List<List<String>> rows, int figures) {
+    int columns = rows.stream().mapToInt(List::size).max().orElse(0);
+    int[] widths = IntStream.range(0, columns).map(each -> width(rows, each, figures)).toArray();
     List<String> lines = new ArrayList<>();
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
       for (int column = 0; column < row.size(); column++) {
         String cell = row.get(column);
-        String padding = " ".repeat(Math.max(0, width(rows, column, figures) - width(cell)));
+        String padding = " ".repeat(Math.max(0, widths[column] - width(cell)));
         line.append(column == 0 ? "" : GAP);
         line.append(column < figures ? cell + padding : padding + cell);
       }

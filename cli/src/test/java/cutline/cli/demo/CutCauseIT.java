@@ -31,6 +31,7 @@ import cutline.trace.EventDetails;
 import cutline.trace.EventLog;
 import cutline.trace.EventLogReader;
 import cutline.trace.LogHeader;
+import cutline.trace.LogVerifier;
 import cutline.trace.export.SpaceTimeDiagram;
 import cutline.trace.export.SpaceTimeDiagram.Arrow;
 import java.io.InputStream;
@@ -63,7 +64,8 @@ class CutCauseIT {
 
   /** Checks all cuts in a log, and returns how many recorded states were caused by a message. */
   private int check(EventLog log, boolean isSimulated) {
-    SpaceTimeDiagram diagram = SpaceTimeDiagram.of(log, 1, Long.MAX_VALUE, null, isSimulated);
+    SpaceTimeDiagram diagram =
+        SpaceTimeDiagram.of(LogVerifier.of(log), 1, Long.MAX_VALUE, null, isSimulated);
     Map<Long, Integer> columns = new HashMap<>();
     diagram.events().forEach(place -> columns.put(place.event().seq(), place.column()));
     int checked = 0;

@@ -1,6 +1,5 @@
 package cutline.console.web;
 
-import cutline.console.log.LogInfo;
 import cutline.console.log.LogState;
 import cutline.console.log.WatchedLog;
 import cutline.trace.Event;
@@ -18,29 +17,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import org.jspecify.annotations.Nullable;
 
 /** Serves the requests that read a log: its state, events, snapshots, diagrams and exports. */
 final class LogApi {
 
   private static final int MAX_EVENTS = 2_000;
   private static final int MAX_SNAPSHOTS = 200;
-  private static final int DIAGRAM_EVENTS = 400;
 
-  /** How many events a diagram shows before and after a snapshot. */
-  private static final int AROUND = 24;
-
-  /** A snapshot can have many more events than usual if it waits for a dead branch. */
-  private static final int MAX_AROUND = 10_000;
-
-  private static final String NO_SNAPSHOT =
-      "There is no snapshot with this id, or it is no longer stored.";
-
-  /**
-   * How many events to search before and after a diagram's events. A message in the diagram may
-   * have been sent earlier or received later.
-   */
-  private static final int MARGIN = 10_000;
+  static final String NO_SNAPSHOT = "There is no snapshot with this id, or it is no longer stored.";
 
   /**
    * The maximum number of simultaneous exports. There is a limit because each export is built in
@@ -51,8 +35,6 @@ final class LogApi {
   private final String run;
   private final WatchedLogs logs;
   private final Semaphore exporting = new Semaphore(MAX_EXPORTS);
-
-  private record Range(long first, long last) {}
 
   private record EventsAnswer(
       String run, long first, long last, boolean brokenOff, List<Event> events) {}
@@ -150,35 +132,12 @@ final class LogApi {
 
   private void diagram(Context request) {
     String straight = request.queryParam("straight");
-    SpaceTimeDiagram diagram = diagram(logs.of(request), request.queryParam("around"), straight);
+    SpaceTimeDiagram diagram =
+        new Diagrams(logs.of(request)).draw(request.queryParam("around"), straight);
     if (straight != null && diagram.straight() == null) {
       throw new NotFoundResponse("There is no snapshot %s near these events.".formatted(straight));
     }
     request.json(diagram);
-  }
-
-  /**
-   * Draws the events around the cut of the snapshot {@code around}, or the newest events if {@code
-   * around} is {@code null}. If the snapshot has too many events, the diagram is empty, because a
-   * line through only some of the recorded states would be wrong.
-   */
-  static SpaceTimeDiagram diagram(
-      WatchedLog log, @Nullable String around, @Nullable String straight) {
-    long to = log.last();
-    long from = to - DIAGRAM_EVENTS + 1;
-    if (around != null) {
-      Range cut = log.snapshot(around, snapshot -> new Range(snapshot.first(), snapshot.last()));
-      if (cut == null) {
-        throw new NotFoundResponse(NO_SNAPSHOT);
-      }
-      to = Math.min(to, cut.last() + AROUND);
-      from = Math.max(cut.first() - AROUND, log.first());
-      from = cut.first() < from || to - from >= MAX_AROUND ? to + 1 : from;
-    }
-    from = Math.max(from, log.first());
-    EventLog events = between(log, Math.max(1, from - MARGIN), to + MARGIN);
-    return SpaceTimeDiagram.of(
-        events, from, to, straight, log.info().mode() == LogInfo.Mode.SIMULATION);
   }
 
   private void export(Context request) throws IOException {

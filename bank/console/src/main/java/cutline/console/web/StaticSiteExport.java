@@ -137,14 +137,15 @@ public final class StaticSiteExport {
     List<Event> events = log.between(1, log.last());
     List<SnapshotTrack> snapshots = log.snapshots(MAX_SNAPSHOTS, List::copyOf);
     Map<String, SpaceTimeDiagram> diagrams = new LinkedHashMap<>();
-    diagrams.put("/", LogApi.diagram(log, null, null));
+    Diagrams drawing = new Diagrams(log);
+    diagrams.put("/", drawing.draw(null, null));
     for (SnapshotTrack snapshot : snapshots) {
       String cut = snapshot.id();
       if (run != null) { // Only the Learn screen straightens a cut in a diagram of the whole log.
-        diagrams.put("/" + cut, LogApi.diagram(log, null, cut));
+        diagrams.put("/" + cut, drawing.draw(null, cut));
       }
-      diagrams.put(cut + "/", LogApi.diagram(log, cut, null));
-      diagrams.put(cut + "/" + cut, LogApi.diagram(log, cut, cut));
+      diagrams.put(cut + "/", drawing.draw(cut, null));
+      diagrams.put(cut + "/" + cut, drawing.draw(cut, cut));
     }
     return new LogAnswers(
         SimulationApi.LogEntry.of(entry), run, states(log, events), events, snapshots, diagrams);

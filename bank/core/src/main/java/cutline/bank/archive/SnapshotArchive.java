@@ -23,6 +23,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -41,6 +42,9 @@ public final class SnapshotArchive {
 
   private final Path directory;
   private final int maxSnapshots;
+
+  /** The files of the last listing. They never change, so each is examined once. */
+  private volatile Map<Path, Dated> known = Map.of();
 
   private record Dated(ArchiveName name, long archivedAt) {}
 
@@ -61,16 +65,15 @@ public final class SnapshotArchive {
     PrivateFiles.createDirectories(directory);
     ArchiveName name = ArchiveName.of(snapshot);
     byte[] content = JsonChecksum.seal(snapshot.json());
-    if (isTaken(name, content)) {
-      throw new IOException(name.file() + " already holds a different snapshot");
+    if (contains(name, content)) {
+      return name;
     }
     // Snapshots are sorted by date, so the new file needs the latest date even if the clock was set
     // back.
     List<Dated> before = dated();
     long last = before.isEmpty() ? 0 : before.getLast().archivedAt();
     write(name.file(), content, Math.max(System.currentTimeMillis(), last + 1));
-    List<Dated> all = dated();
-    for (Dated old : all.subList(0, Math.max(0, all.size() - maxSnapshots))) {
+    for (Dated old : before.subList(0, Math.max(0, before.size() + 1 - maxSnapshots))) {
       if (!Files.exists(keepFile(old.name()))) {
         Files.deleteIfExists(directory.resolve(old.name().file()));
       }
@@ -78,9 +81,12 @@ public final class SnapshotArchive {
     return name;
   }
 
-  private boolean isTaken(ArchiveName name, byte[] content) throws IOException {
+  private boolean contains(ArchiveName name, byte[] content) throws IOException {
     try (InputStream in = Files.newInputStream(directory.resolve(name.file()))) {
-      return !Arrays.equals(in.readNBytes(content.length + 1), content);
+      if (!Arrays.equals(in.readNBytes(content.length + 1), content)) {
+        throw new IOException(name.file() + " already holds a different snapshot");
+      }
+      return true;
     } catch (NoSuchFileException e) {
       return false;
     }
@@ -131,18 +137,23 @@ public final class SnapshotArchive {
   }
 
   private List<Dated> dated() throws IOException {
-    List<Dated> snapshots = new ArrayList<>();
+    Map<Path, Dated> found = new HashMap<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       for (Path file : files) {
-        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        Dated examined = known.get(file);
+        if (examined != null) {
+          found.put(file, examined);
+        } else if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
           ArchiveName.parse(file.getFileName().toString())
               .map(name -> new Dated(name, file.toFile().lastModified()))
-              .ifPresent(snapshots::add);
+              .ifPresent(dated -> found.put(file, dated));
         }
       }
     } catch (DirectoryIteratorException e) {
       throw e.getCause();
     }
+    known = found;
+    List<Dated> snapshots = new ArrayList<>(found.values());
     // Sort snapshots from the same millisecond by id, so that A.1.10 comes after A.1.9.
     snapshots.sort(
         Comparator.comparingLong(Dated::archivedAt)

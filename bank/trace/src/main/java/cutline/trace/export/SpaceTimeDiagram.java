@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import cutline.trace.Cut;
 import cutline.trace.Event;
 import cutline.trace.EventDetails;
-import cutline.trace.EventLog;
 import cutline.trace.EventText;
 import cutline.trace.LogVerifier;
 import cutline.trace.LoggedMessage;
@@ -86,13 +85,15 @@ public record SpaceTimeDiagram(
    * are drawn in the order of their ticks.
    */
   public static SpaceTimeDiagram of(
-      EventLog log, long from, long to, @Nullable String straight, boolean isSimulated) {
+      LogVerifier verified, long from, long to, @Nullable String straight, boolean isSimulated) {
     List<Event> part =
-        log.events().stream().filter(event -> event.seq() >= from && event.seq() <= to).toList();
+        verified.log().events().stream()
+            .filter(event -> event.seq() >= from && event.seq() <= to)
+            .toList();
     List<Cut> cuts = new ArrayList<>();
     List<DrawnCut> drawn = new ArrayList<>();
     Cut chosen = null;
-    List<Verdict> verdicts = LogVerifier.of(log).verdicts();
+    List<Verdict> verdicts = verified.verdicts();
     for (Verdict verdict : verdicts) {
       chosen = verdict.snapshot().equals(straight) ? verdict.cut() : chosen;
     }
@@ -115,7 +116,7 @@ public record SpaceTimeDiagram(
             Columns.key(cause.from(), event.process(), cause.message()), event.seq());
       }
     }
-    LoggedMessages messages = new LoggedMessages(log);
+    LoggedMessages messages = verified.messages();
     return new SpaceTimeDiagram(
         from,
         to,

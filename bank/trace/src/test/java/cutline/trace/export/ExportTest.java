@@ -8,6 +8,7 @@ import cutline.trace.EventJson;
 import cutline.trace.EventLog;
 import cutline.trace.EventText;
 import cutline.trace.Histories;
+import cutline.trace.LogVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +89,8 @@ class ExportTest {
 
   @Test
   void messagesAreDrawnByHowTheyCrossTheCut() {
-    var arrows = SpaceTimeDiagram.of(log(), 1, Long.MAX_VALUE, null, false).messages();
+    var arrows =
+        SpaceTimeDiagram.of(LogVerifier.of(log()), 1, Long.MAX_VALUE, null, false).messages();
     assertThat(arrows)
         .filteredOn(arrow -> !arrow.forward().isEmpty())
         .extracting(SpaceTimeDiagram.Arrow::message)
@@ -114,7 +116,7 @@ class ExportTest {
         .then("B", new EventDetails.RecordState("1", 100L, transfer))
         .receive("A", "B", transfer.message(), 5);
     EventLog log = Histories.log(List.of("A", "B"), 200L, history.events());
-    assertThat(SpaceTimeDiagram.of(log, 1, 6, null, false).messages())
+    assertThat(SpaceTimeDiagram.of(LogVerifier.of(log), 1, 6, null, false).messages())
         .extracting(SpaceTimeDiagram.Arrow::caused)
         .containsExactly(4L);
   }
