@@ -1,7 +1,6 @@
 package cutline.api.internal;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import cutline.api.Codec;
 import cutline.api.GlobalSnapshot;
 import cutline.core.Channel;
@@ -13,7 +12,6 @@ import cutline.runtime.Untrusted;
 import cutline.runtime.node.CheckedCodec;
 import cutline.runtime.node.StoredProcess;
 import cutline.runtime.wire.ChannelState;
-import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.LocalSnapshot;
 import cutline.runtime.wire.ProcessPart;
@@ -33,7 +31,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The only implementation of {@link GlobalSnapshot}. */
@@ -44,24 +41,20 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
   private final SortedMap<String, S> states;
   private final SortedMap<Channel, List<M>> channels;
 
-  /**
-   * For each process, an encoded {@link KeyedEntries}. Decoded entries would be many small objects,
-   * and the garbage collector would pause the process to copy them.
-   */
-  private final SortedMap<String, ByteString> entries;
+  private final SortedMap<String, EncodedMaps> entries;
 
   /**
    * Like {@link #entries}, but before any edit, so it has the keys that a message to a process may
    * refer to. An heir's include those that it has inherited.
    */
-  private final SortedMap<String, ByteString> expected;
+  private final SortedMap<String, EncodedMaps> expected;
 
   SnapshotContent(
       TaggedId id,
       Codec<S, M> codec,
       SortedMap<String, S> states,
       SortedMap<Channel, List<M>> channels,
-      SortedMap<String, ByteString> entries) {
+      SortedMap<String, EncodedMaps> entries) {
     this(id, codec, states, channels, entries, entries);
   }
 
@@ -70,8 +63,8 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
       Codec<S, M> codec,
       SortedMap<String, S> states,
       SortedMap<Channel, List<M>> channels,
-      SortedMap<String, ByteString> entries,
-      SortedMap<String, ByteString> expected) {
+      SortedMap<String, EncodedMaps> entries,
+      SortedMap<String, EncodedMaps> expected) {
     this.id = id;
     this.codec = codec;
     this.states = Collections.unmodifiableSortedMap(states);
@@ -104,7 +97,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
   public <V> SortedMap<String, V> keyedState(String process, String name, Class<V> type) {
     DueTime.requireOtherMap(name);
     SortedMap<String, V> values = new TreeMap<>();
-    for (Map.Entry<String, ByteString> entry : entriesOf(process, name + " ").entrySet()) {
+    for (Map.Entry<String, ByteString> entry : mapsOf(process).entries(name).entrySet()) {
       try {
         V value = codec.decodeValue(entry.getValue().toByteArray(), type);
         values.put(entry.getKey().substring(name.length() + 1), value);
@@ -120,8 +113,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
 
   @Override
   public SortedSet<String> keyedStateNames(String process) {
-    SortedSet<String> names = new TreeSet<>();
-    forEachEntry(entries, process, entry -> names.add(entry.getKey().split(" ", 2)[0]));
+    SortedSet<String> names = new TreeSet<>(mapsOf(process).names());
     names.remove(DueTime.MAP);
     return names;
   }
@@ -129,54 +121,21 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
   @Override
   public SortedMap<String, Instant> timers(String process) {
     SortedMap<String, Instant> timers = new TreeMap<>();
-    String prefix = DueTime.MAP + " ";
-    entriesOf(process, prefix)
+    mapsOf(process)
+        .entries(DueTime.MAP)
         .forEach((key, due) ->
             timers.put(
-                key.substring(prefix.length()),
+                key.substring(DueTime.MAP.length() + 1),
                 Instant.EPOCH.plusNanos(DueTime.decode(due.toByteArray()).nanos())));
     return timers;
   }
 
-  /**
-   * Returns a copy of the encoded values, by the name of their map, a space, and their key. It
-   * skips entries without the prefix, so that a small map needs little memory.
-   */
-  private SortedMap<String, ByteString> entriesOf(String process, String prefix) {
-    SortedMap<String, ByteString> values = new TreeMap<>();
-    forEachEntry(
-        entries,
-        process,
-        entry -> {
-          if (entry.getKey().startsWith(prefix)) {
-            values.put(entry.getKey(), entry.getValue());
-          }
-        });
-    return values;
-  }
-
-  private void forEachEntry(
-      Map<String, ByteString> source, String process, Consumer<KeyedEntry> visitor) {
-    ByteString encoded = source.get(process);
-    if (encoded == null) {
+  private EncodedMaps mapsOf(String process) {
+    EncodedMaps maps = entries.get(process);
+    if (maps == null) {
       throw new IllegalArgumentException(process + " is not one of " + states.keySet());
     }
-    try {
-      CodedInputStream in = encoded.newCodedInput();
-      while (in.readTag() != 0) { // KeyedEntries has only one field.
-        visitor.accept(KeyedEntry.parseFrom(in.readByteArray()));
-      }
-    } catch (IOException e) {
-      throw new IllegalArgumentException("the keyed state of %s is invalid".formatted(process), e);
-    }
-  }
-
-  private SortedMap<String, ByteString> entriesWith(String process, Map<String, ByteString> own) {
-    KeyedEntries.Builder encoded = KeyedEntries.newBuilder();
-    own.forEach((key, value) -> encoded.addEntriesBuilder().setKey(key).setValue(value));
-    SortedMap<String, ByteString> all = new TreeMap<>(entries);
-    all.put(process, encoded.build().toByteString());
-    return all;
+    return maps;
   }
 
   @Override
@@ -202,14 +161,15 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
 
   private <V> GlobalSnapshot<S, M> withMap(
       String process, String name, Map<String, V> values, Function<V, byte[]> encoder) {
-    SortedMap<String, ByteString> own =
-        entries.containsKey(process) ? entriesOf(process, "") : new TreeMap<>();
-    own.subMap(name + " ", name + "!").clear(); // '!' is the character after the space.
+    SortedMap<String, ByteString> own = new TreeMap<>();
     values.forEach((key, value) -> {
       KeyedEntry entry = StoredProcess.entry(name, key, encoder.apply(value));
       own.put(entry.getKey(), entry.getValue());
     });
-    return new SnapshotContent<>(id, codec, states, channels, entriesWith(process, own), expected);
+    SortedMap<String, EncodedMaps> all = new TreeMap<>(entries);
+    all.putIfAbsent(process, new EncodedMaps(process, ByteString.EMPTY));
+    all.computeIfPresent(process, (unused, maps) -> maps.with(name, own));
+    return new SnapshotContent<>(id, codec, states, channels, all, expected);
   }
 
   @Override
@@ -221,8 +181,8 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
       throw new IllegalArgumentException(
           "%s and %s must both be in %s".formatted(leaving, heir, states.keySet()));
     }
-    SortedMap<String, ByteString> inherited = entriesOf(heir, "");
-    for (Map.Entry<String, ByteString> entry : entriesOf(leaving, "").entrySet()) {
+    SortedMap<String, ByteString> inherited = mapsOf(heir).entries();
+    for (Map.Entry<String, ByteString> entry : mapsOf(leaving).entries().entrySet()) {
       if (inherited.put(entry.getKey(), entry.getValue()) != null) {
         throw new IllegalArgumentException(
             "%s and %s both have the %s: first keep it at only one of them, with %s"
@@ -234,11 +194,14 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
       }
     }
     // The messages to the leaving process look for its keys at the heir.
-    SortedMap<String, ByteString> newExpected = new TreeMap<>(expected);
-    ByteString handedOver = (awaitsMessages(leaving) ? expected : entries).get(leaving);
-    newExpected.merge(heir, Objects.requireNonNull(handedOver), ByteString::concat);
+    SortedMap<String, EncodedMaps> newExpected = new TreeMap<>(expected);
+    newExpected.merge(
+        heir,
+        Objects.requireNonNull((awaitsMessages(leaving) ? expected : entries).get(leaving)),
+        (own, handedOver) -> new EncodedMaps(heir, own.bytes().concat(handedOver.bytes())));
     newExpected.remove(leaving);
-    SortedMap<String, ByteString> newEntries = entriesWith(heir, inherited);
+    SortedMap<String, EncodedMaps> newEntries = new TreeMap<>(entries);
+    newEntries.put(heir, new EncodedMaps(heir, EncodedMaps.encode(inherited)));
     newEntries.remove(leaving);
     SortedMap<String, S> newStates = new TreeMap<>(states);
     S merged = merge.apply(newStates.get(heir), newStates.remove(leaving));
@@ -266,22 +229,22 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
 
   /** A message goes to its old receiver, which would create a key again that has moved. */
   private void requireExpectedKeys(String process) {
-    if (!awaitsMessages(process) || Objects.equals(expected.get(process), entries.get(process))) {
+    EncodedMaps before = expected.get(process);
+    if (before == null
+        || !awaitsMessages(process)
+        || before.bytes().equals(mapsOf(process).bytes())) {
       return;
     }
     Set<String> keys = new HashSet<>();
-    forEachEntry(entries, process, entry -> keys.add(entry.getKey()));
-    forEachEntry(
-        expected,
-        process,
-        entry -> {
-          if (!keys.contains(entry.getKey())) {
-            throw new IllegalStateException(
-                ("messages to %s are in flight, but it would lack the %s: stop your own work,"
-                        + " repeat the snapshot until inFlight() is empty, and edit that one")
-                    .formatted(process, describe(entry.getKey())));
-          }
-        });
+    mapsOf(process).forEachKey(keys::add);
+    before.forEachKey(key -> {
+      if (!keys.contains(key)) {
+        throw new IllegalStateException(
+            ("messages to %s are in flight, but it would lack the %s: stop your own work,"
+                    + " repeat the snapshot until inFlight() is empty, and edit that one")
+                .formatted(process, describe(key)));
+      }
+    });
   }
 
   @Override
@@ -301,7 +264,8 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     SnapshotFile.Builder content =
         SnapshotFile.newBuilder().setSnapshot(id.id().toString()).setTag(id.tag());
     entries.forEach((process, keyed) -> {
-      ProcessPart.Builder part = content.addPartsBuilder().setProcess(process).setEntries(keyed);
+      ProcessPart.Builder part =
+          content.addPartsBuilder().setProcess(process).setEntries(keyed.bytes());
       S state = states.get(process);
       if (state != null) {
         part.setLocal(encode(process, state));
@@ -333,14 +297,14 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
       throws IOException {
     SortedMap<String, S> states = new TreeMap<>();
     SortedMap<Channel, List<M>> channels = new TreeMap<>();
-    SortedMap<String, ByteString> entries = new TreeMap<>();
+    SortedMap<String, EncodedMaps> entries = new TreeMap<>();
     try {
       for (ProcessPart part : content.getPartsList()) {
         if (part.hasLocal()) {
           states.put(
               part.getProcess(), codec.decodeState(part.getLocal().getState().toByteArray()));
         }
-        entries.put(part.getProcess(), part.getEntries());
+        entries.put(part.getProcess(), new EncodedMaps(part.getProcess(), part.getEntries()));
         for (ChannelState channel : part.getLocal().getChannelsList()) {
           List<M> messages = new ArrayList<>();
           for (ByteString message : channel.getMessagesList()) {

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -94,9 +95,12 @@ public final class Snapshots<S, M> {
     CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
     actions.start(fetched, access -> access.fetchKeyedState(id, timeout, fetched));
     actions.failIfStuck(fetched, timeout);
-    return fetched.thenApply(keyed ->
-        new SnapshotContent<>(
-            new TaggedId(decided.tag(), id), codec, result.states(), result.channels(), keyed));
+    return fetched.thenApply(keyed -> {
+      SortedMap<String, EncodedMaps> maps = new TreeMap<>();
+      keyed.forEach((process, bytes) -> maps.put(process, new EncodedMaps(process, bytes)));
+      return new SnapshotContent<>(
+          new TaggedId(decided.tag(), id), codec, result.states(), result.channels(), maps);
+    });
   }
 
   /** See {@link Node#restore}. */
