@@ -64,10 +64,17 @@ public final class Values {
 
   /** Returns whether neither the value nor anything in it can change; false if in doubt. */
   public static boolean isImmutable(@Nullable Object value) {
+    return isImmutable(value, null);
+  }
+
+  /** The same, but skips the fields that the value shares with an immutable {@code earlier} one. */
+  @SuppressWarnings("ReferenceEquality") // Comparing references is only a shortcut.
+  public static boolean isImmutable(@Nullable Object value, @Nullable Object earlier) {
     return switch (value) {
       case null -> true;
+      case Object same when same == earlier -> true;
       case Object scalar when SCALARS.contains(scalar.getClass()) -> true;
-      case Record record -> hasImmutableFields(record);
+      case Record record -> hasImmutableFields(record, earlier);
       case Message unused -> true;
       case Collection<?> all ->
           FROZEN.contains(all.getClass()) && all.stream().allMatch(Values::isImmutable);
@@ -127,9 +134,11 @@ public final class Values {
     return own == null ? Comparator.naturalOrder() : own;
   }
 
-  private static boolean hasImmutableFields(Record record) {
+  private static boolean hasImmutableFields(Record record, @Nullable Object earlier) {
+    Object twin = record.getClass().isInstance(earlier) ? earlier : null;
     for (Field field : FIELDS.get(record.getClass())) {
-      if (!field.trySetAccessible() || !isImmutable(read(field, record))) {
+      if (!field.trySetAccessible()
+          || !isImmutable(read(field, record), twin == null ? null : read(field, twin))) {
         return false;
       }
     }

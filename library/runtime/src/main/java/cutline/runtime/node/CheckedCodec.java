@@ -66,7 +66,7 @@ public final class CheckedCodec<S, M> implements MessageCodec<S, M> {
     }
     if (lastState == null || !Values.isSame(lastState, state)) {
       lastEncoded = encode("a state", state, codec::encodeState, readBack::decodeState);
-      lastState = Values.isImmutable(state) ? state : null;
+      lastState = Values.isImmutable(state, lastState) ? state : null;
     }
     return lastEncoded;
   }

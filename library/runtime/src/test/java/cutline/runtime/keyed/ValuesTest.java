@@ -68,6 +68,16 @@ class ValuesTest {
         .noneMatch(Values::isImmutable);
   }
 
+  @ParameterizedTest
+  @MethodSource("containers")
+  void anEarlierValueVouchesOnlyForWhatItShares(UnaryOperator<Object> container) {
+    Object shared = List.of(1);
+    Object earlier = container.apply(shared);
+
+    assertThat(Values.isImmutable(container.apply(shared), earlier)).isTrue();
+    assertThat(Values.isImmutable(container.apply(Arrays.asList(1)), earlier)).isFalse();
+  }
+
   /** Returns new values, no two of which have the same content. */
   private static List<Object> differentValues() {
     List<Object> values = new ArrayList<>();
