@@ -44,8 +44,7 @@ public interface Context<M> {
    *
    * <p>The keys are in their natural order. A range, such as {@code subMap("a", "b")}, is a view
    * that includes the call's own changes. Finding a key in it takes logarithmic time, but its
-   * {@code size()} counts its entries. To go backwards, take the range first and then reverse it,
-   * because a range of the {@code reversed()} map scans from the end.
+   * {@code size()} counts its entries. The same holds for the {@code reversed()} map.
    *
    * <p>If the codec can't decode a value, every method that returns or uses it throws an {@link
    * IllegalStateException}, including {@code put} and {@code remove}. To delete such an entry, use

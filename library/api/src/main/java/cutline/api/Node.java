@@ -133,6 +133,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     }
     isCurrent = others.isEmpty() && !hasRival;
     store.checkOwner(); // Claims the state, now that it has been loaded.
+    engine.convertStore();
     actions = new NodeActions<>(engine, store, watchdog, requests);
     snapshots = new Snapshots<>(actions, codec, others, () -> UUID.randomUUID().toString());
     watchdog.attach(engine, this::stop);

@@ -26,7 +26,7 @@ public enum StoreKey {
 
   /** The application's state. A restore copies it from the snapshot's part. */
   STATE("state", OnRestore.REWRITE),
-  /** The keyed state and the timers, by map and key. A restore undoes the changes since its cut. */
+  /** The log of the keyed state and the timers. A restore undoes the changes since its cut. */
   KEYED("keyed ", OnRestore.REWRITE),
   /** The cuts of the keyed state, by number. They stay, so later snapshots can be restored, too. */
   CUT("cut ", OnRestore.KEEP),

@@ -122,12 +122,13 @@ public class ExactlyOnceTimersTest {
       delimiter = '|',
       textBlock =
           """
-          timers.changed(entry, null, value);    | ;
-          store.delete(StoreKey.KEYED.key(key)); | ;
-          rollBack(entry.getKey(),               | if (!entry.getKey().contains("timers")) rollBack(entry.getKey(),
+          KeyedState | timers.changed(cell.key, null, cell.value); | ;
+          ChangeLog  | if (!cell.isUnsaved) {                      | if (!cell.isUnsaved && value != null) {
+          KeyedState | rollBack(entry.getKey(),                    | if (!entry.getKey().contains("timers")) rollBack(entry.getKey(),
           """)
-  void aPlantedBugIsFound(String code, String bug, @TempDir Path directory) throws Exception {
-    Path source = Path.of("../runtime/src/main/java/cutline/runtime/keyed/KeyedState.java");
+  void aPlantedBugIsFound(String type, String code, String bug, @TempDir Path directory)
+      throws Exception {
+    Path source = Path.of("../runtime/src/main/java/cutline/runtime/keyed", type + ".java");
     Sources.compile(List.of(source), directory, code, bug);
     List<URL> path = new ArrayList<>(List.of(directory.toUri().toURL()));
     for (String entry : Sources.CLASS_PATH.split(File.pathSeparator, -1)) {

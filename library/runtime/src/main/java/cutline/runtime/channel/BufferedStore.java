@@ -188,6 +188,16 @@ public final class BufferedStore {
         });
   }
 
+  /** Parses a value that a {@link #scan} has found. */
+  public static <T extends Message> T parse(String key, Parser<T> parser, byte[] value)
+      throws Store.StoreException {
+    try {
+      return Untrusted.parse(parser, value);
+    } catch (MalformedException e) {
+      throw new Store.StoreException(new Unreadable(key, e).what, e);
+    }
+  }
+
   /** Returns whether the store contains this key. Uncommitted changes don't count. */
   public boolean contains(String wanted) throws Store.StoreException {
     boolean[] found = {false};

@@ -11,6 +11,7 @@ import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -186,13 +187,31 @@ public final class Cuts {
     unsaved.getOrDefault(cut, KeyedEntries.newBuilder()).getEntriesList().forEach(reader);
   }
 
-  /** Passes on the committed old values of one cut, a chunk at a time. */
+  /**
+   * Passes on the committed old values of one cut, a chunk at a time. The scan keeps as many chunks
+   * as a large batch has room for, and only the others take a query each.
+   */
   void forEachChunk(long cut, ChunkHandler handler) throws Store.StoreException {
     List<String> keys = new ArrayList<>();
-    store.scan(key(StoreKey.OLD_VALUES, cut), (key, value) -> keys.add(key));
+    Map<String, byte[]> chunks = new HashMap<>();
+    int[] room = {store.largeBatch()};
+    store.scan(
+        key(StoreKey.OLD_VALUES, cut),
+        (key, value) -> {
+          keys.add(key);
+          if (value.length <= room[0]) {
+            room[0] -= value.length;
+            chunks.put(key, value);
+          }
+        });
     for (String key : keys) {
       List<KeyedEntry> old = new ArrayList<>();
-      store.read(key, KeyedEntries.parser(), (same, chunk) -> old.addAll(chunk.getEntriesList()));
+      byte[] chunk = chunks.remove(key);
+      if (chunk == null) {
+        store.read(key, KeyedEntries.parser(), (same, read) -> old.addAll(read.getEntriesList()));
+      } else {
+        old.addAll(BufferedStore.parse(key, KeyedEntries.parser(), chunk).getEntriesList());
+      }
       handler.handle(key, old);
     }
   }

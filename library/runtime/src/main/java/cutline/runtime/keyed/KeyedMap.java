@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A view of one of the {@link KeyedMaps}, or of a range of its keys. */
+/** A view of one of the {@link KeyedMaps}, or of a range of its keys, in either direction. */
 @SuppressWarnings("JdkObsolete") // The API promises only a SortedMap, as in a snapshot.
 final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<String, V> {
 
@@ -31,12 +31,25 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
   /** The lowest key above the range; {@code null} if the range has no end. */
   private final @Nullable String to;
 
-  KeyedMap(KeyedMaps maps, String name, Class<V> type, String from, @Nullable String to) {
+  private final boolean isReversed;
+
+  KeyedMap(KeyedMaps maps, String name, Class<V> type) {
+    this(maps, name, type, "", null, false);
+  }
+
+  private KeyedMap(
+      KeyedMaps maps,
+      String name,
+      Class<V> type,
+      String from,
+      @Nullable String to,
+      boolean isReversed) {
     this.maps = maps;
     this.name = name;
     this.type = type;
     this.from = from;
     this.to = to;
+    this.isReversed = isReversed;
   }
 
   private String whole(Object key) {
@@ -113,7 +126,15 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
 
   /** Returns the range's next key, or its first if {@code key} is {@code null}. */
   private @Nullable String keyAfter(@Nullable String key) {
+    return isReversed ? keyBelow(key) : keyAbove(key);
+  }
+
+  private @Nullable String keyAbove(@Nullable String key) {
     return own(key == null ? maps.keys().ceiling(whole(from)) : maps.keys().higher(whole(key)));
+  }
+
+  private @Nullable String keyBelow(@Nullable String key) {
+    return own(maps.keys().lower(key == null ? end() : whole(key)));
   }
 
   /** Removes the map's name from a whole key. Returns {@code null} if it is outside the range. */
@@ -130,7 +151,7 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
 
   @Override
   public String lastKey() {
-    return present(own(maps.keys().lower(end())));
+    return present(isReversed ? keyAbove(null) : keyBelow(null));
   }
 
   private static String present(@Nullable String key) {
@@ -142,22 +163,44 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
 
   @Override
   public @Nullable Comparator<? super String> comparator() {
-    return null;
+    return isReversed ? Comparator.reverseOrder() : null;
+  }
+
+  /** The inherited view would count the whole range for each stream. */
+  @Override
+  public SortedMap<String, V> reversed() {
+    return new KeyedMap<>(maps, name, type, from, to, !isReversed);
   }
 
   @Override
   public SortedMap<String, V> subMap(String fromKey, String toKey) {
+    if (isReversed && fromKey.compareTo(toKey) < 0) {
+      throw new IllegalArgumentException("a reversed range starts at its higher key");
+    }
     return tailMap(fromKey).headMap(toKey);
   }
 
   @Override
   public SortedMap<String, V> headMap(String toKey) {
-    return new KeyedMap<>(maps, name, type, from, requireBound(toKey));
+    return isReversed ? range(boundAbove(toKey), to) : range(from, requireBound(toKey));
   }
 
   @Override
   public SortedMap<String, V> tailMap(String fromKey) {
-    return new KeyedMap<>(maps, name, type, requireBound(fromKey), to);
+    return isReversed ? range(from, boundAbove(fromKey)) : range(requireBound(fromKey), to);
+  }
+
+  private SortedMap<String, V> range(String lowest, @Nullable String above) {
+    return new KeyedMap<>(maps, name, type, lowest, above, isReversed);
+  }
+
+  /** Returns the lowest possible key above this one, or the range's bound that is closest to it. */
+  private String boundAbove(String key) {
+    String next = key.concat("\0");
+    if (next.compareTo(from) < 0) {
+      return from;
+    }
+    return to == null || isInRange(next) ? next : to;
   }
 
   private String requireBound(String key) {

@@ -60,7 +60,7 @@ public final class KeyedMaps {
     if (type != DueTime.class) {
       DueTime.requireOtherMap(name);
     }
-    return new KeyedMap<>(this, KeyedState.requireName(name), type, "", null);
+    return new KeyedMap<>(this, KeyedState.requireName(name), type);
   }
 
   /** Returns the entries that the current call has changed; {@code null} for a removed one. */

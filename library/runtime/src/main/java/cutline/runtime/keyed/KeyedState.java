@@ -3,7 +3,6 @@ package cutline.runtime.keyed;
 import static cutline.runtime.Invariant.check;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import cutline.core.SnapshotId;
 import cutline.runtime.DueTime;
 import cutline.runtime.Store;
@@ -16,21 +15,22 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The encoded entries of an application's keyed state. Each key consists of the name of a map, a
- * space, and the key in that map. The current entries are both in memory and in the store. Their
- * earlier versions are only in the store, in {@link Cuts}.
+ * space, and the key in that map. The current entries are in the {@link ChangeLog}. Their earlier
+ * versions are only in the store, in {@link Cuts}.
  */
 public final class KeyedState {
 
@@ -40,31 +40,22 @@ public final class KeyedState {
   private static final int MAX_NAME_LENGTH = 64;
   static final int MAX_KEY_LENGTH = 512;
 
-  private static final byte[] NO_VALUE_YET = {};
+  private static final Cell NO_VALUE_YET = new Cell("");
 
   private final BufferedStore store;
 
-  /**
-   * Nothing else refers to these arrays, so they can be overwritten. New arrays would lengthen the
-   * garbage collector's pauses, because it would have to copy them.
-   */
-  private final Map<String, byte[]> entries = new HashMap<>();
+  private final ChangeLog entries;
 
   /**
-   * The same arrays in the order of their keys, so that reading a cut needs no lookups. During a
+   * The same cells in the order of their keys, so that reading a cut needs no lookups. During a
    * call, it already has the keys that the call has added, and lacks those that it has removed.
    */
-  private final NavigableMap<String, byte[]> sorted = new TreeMap<>();
+  private final NavigableMap<String, Cell> sorted = new TreeMap<>();
 
   private final Map<String, Integer> sizes = new HashMap<>();
 
   private final Cuts cuts;
   private final TimerQueue timers = new TimerQueue();
-
-  /**
-   * The keys whose current values aren't in the next commit yet. One step may change a key often.
-   */
-  private Set<String> changed = new LinkedHashSet<>();
 
   /**
    * For each cut that is being read piece by piece, the values at the cut of all entries that have
@@ -75,18 +66,30 @@ public final class KeyedState {
   /** The readings that haven't continued since the last {@link #closeIdleReadings}. */
   private final Set<SnapshotId> idleReadings = new HashSet<>();
 
-  /** Loads all entries. If a restore was interrupted, call {@link #finishRestore} next. */
+  /**
+   * Loads all entries, and writes nothing. Call {@link #finishRestore} next, and {@link
+   * #convertRows} before any entry changes.
+   */
   public KeyedState(BufferedStore store, Cuts cuts) throws Store.StoreException {
     this.store = store;
     this.cuts = cuts;
-    store.scan(
-        StoreKey.KEYED.key(),
-        (key, value) -> {
-          String entry = StoreKey.KEYED.rest(key);
-          put(entry, value.clone());
-          timers.changed(entry, null, value);
-        });
+    this.entries = new ChangeLog(store);
+    List<Cell> cells = entries.inLogOrder();
+    cells.sort(Comparator.comparing(cell -> cell.key)); // Random insertions would be slower.
+    for (Cell cell : cells) {
+      try {
+        add(cell);
+        timers.changed(cell.key, null, cell.value);
+      } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+        throw new Store.StoreException("the entry '" + cell.key + "' is corrupt", e);
+      }
+    }
     cuts.resume();
+  }
+
+  /** Converts a store that has a row for each entry. It commits, unless there is no row. */
+  public void convertRows() throws Store.StoreException {
+    entries.convertRows();
   }
 
   public Cuts cuts() {
@@ -100,7 +103,7 @@ public final class KeyedState {
   /** Returns the timer with this key; {@code null} if there is none. */
   public TimerQueue.@Nullable Timer timer(String key) {
     String entry = DueTime.MAP + " " + key;
-    byte[] due = entries.get(entry);
+    byte[] due = get(entry);
     return due == null ? null : new TimerQueue.Timer(DueTime.decode(due).nanos(), entry);
   }
 
@@ -152,16 +155,16 @@ public final class KeyedState {
 
   /** Returns whether an entry has changed in this step, so that a crash would undo that. */
   public boolean isUnsaved(String key) {
-    return changed.contains(key);
+    return entries.isUnsaved(key);
   }
 
   boolean contains(String key) {
-    return entries.containsKey(key);
+    return entries.get(key) != null;
   }
 
   byte @Nullable [] get(String key) {
-    byte[] value = entries.get(key);
-    return value == null ? null : value.clone();
+    Cell cell = entries.get(key);
+    return cell == null || cell.value == null ? null : cell.value.clone();
   }
 
   int size(String name) {
@@ -175,7 +178,7 @@ public final class KeyedState {
   /** Adds a key to the {@link #keys}, or removes it, until it is {@link #set} or listed again. */
   void list(String key, boolean isPresent) {
     if (isPresent) {
-      sorted.put(key, entries.getOrDefault(key, NO_VALUE_YET));
+      sorted.put(key, Objects.requireNonNullElse(entries.get(key), NO_VALUE_YET));
     } else {
       sorted.remove(key);
     }
@@ -189,35 +192,25 @@ public final class KeyedState {
    */
   public static void replaceAll(BufferedStore store, ByteString entries)
       throws IOException, Store.StoreException {
-    store.deletePrefix(StoreKey.KEYED.key());
-    CodedInputStream in = entries.newCodedInput();
-    while (in.readTag() != 0) { // KeyedEntries has only one field.
-      KeyedEntry entry = KeyedEntry.parseFrom(in.readByteArray());
-      String[] parts = entry.getKey().split(" ", 2);
-      String key = key(parts[0], parts.length == 2 ? parts[1] : "");
-      store.put(StoreKey.KEYED.key(key), requireFit(key, entry.getValue().toByteArray()));
-      store.commitIfLarge();
-    }
+    ChangeLog.replace(store, entries);
   }
 
   /** Changes an entry. If {@code value} is {@code null}, deletes the entry. */
   void set(String key, byte @Nullable [] value) {
-    byte[] old = entries.get(key);
+    Cell cell = entries.get(key);
+    byte[] old = cell == null ? null : cell.value;
     if (Arrays.equals(old, value)) {
       return;
     }
     keepForCuts(key, old);
     timers.changed(key, old, value);
+    cell = entries.set(key, cell, value);
     if (value == null) {
-      entries.remove(key);
       sorted.remove(key);
       count(key, -1);
-    } else if (old != null && old.length == value.length) {
-      System.arraycopy(value, 0, old, 0, value.length);
-    } else {
-      put(key, value.clone());
+    } else if (old == null) {
+      add(cell);
     }
-    changed.add(key);
   }
 
   private void keepForCuts(String key, byte @Nullable [] old) {
@@ -229,11 +222,9 @@ public final class KeyedState {
     }
   }
 
-  private void put(String key, byte[] value) {
-    sorted.put(key, value);
-    if (entries.put(key, value) == null) {
-      count(key, 1);
-    }
+  private void add(Cell cell) {
+    sorted.put(cell.key, cell);
+    count(cell.key, 1);
   }
 
   /** Accounts for a key that was added (1) or removed (-1). */
@@ -243,10 +234,10 @@ public final class KeyedState {
 
   /** Makes a cut. If there are no entries, no cut is needed, and the result is {@code false}. */
   public boolean cut(SnapshotId id) {
-    if (!entries.isEmpty()) {
+    if (entries.size() > 0) {
       cuts.add(id);
     }
-    return !entries.isEmpty();
+    return entries.size() > 0;
   }
 
   /**
@@ -310,7 +301,7 @@ public final class KeyedState {
     return old;
   }
 
-  private static byte @Nullable [] value(KeyedEntry old) {
+  static byte @Nullable [] value(KeyedEntry old) {
     return old.hasValue() ? old.getValue().toByteArray() : null;
   }
 
@@ -344,10 +335,11 @@ public final class KeyedState {
     check(
         wanted.getFirst().isEmpty() || !cuts.since(wanted.getFirst()).isEmpty(),
         "a cut is kept until its restore has finished");
+    convertRows();
     readings.clear();
     timers.forgetFailures();
     cuts.pin(null);
-    while (wanted.getFirst().isEmpty() && !entries.isEmpty()) {
+    while (wanted.getFirst().isEmpty() && entries.size() > 0) {
       rollBack(sorted.firstKey(), null);
     }
     for (long cut : cuts.since(wanted.getFirst()).reversed()) {
@@ -365,7 +357,7 @@ public final class KeyedState {
         cut,
         (chunk, old) -> {
           for (KeyedEntry entry : old) {
-            byte[] current = entries.get(entry.getKey());
+            byte[] current = get(entry.getKey());
             if (!onlyIfSmaller || (current != null && entry.getValue().size() <= current.length)) {
               rollBack(entry.getKey(), value(entry));
             }
@@ -375,7 +367,7 @@ public final class KeyedState {
 
   private void rollBack(String key, byte @Nullable [] value) throws Store.StoreException {
     set(key, value);
-    if (changed.size() > store.largeBatch() / MAX_BYTES) {
+    if (entries.unsavedCount() > store.largeBatch() / MAX_BYTES) {
       saveChanges();
       cuts.limitSurplusInRestore(entries.size());
       store.commitIfLarge();
@@ -395,18 +387,6 @@ public final class KeyedState {
 
   private boolean saveChanges() {
     cuts.save();
-    if (changed.isEmpty()) {
-      return false;
-    }
-    for (String key : changed) {
-      byte[] value = get(key);
-      if (value == null) {
-        store.delete(StoreKey.KEYED.key(key));
-      } else {
-        store.put(StoreKey.KEYED.key(key), value);
-      }
-    }
-    changed = LinkedHashSet.newLinkedHashSet(changed.size()); // The next step is probably similar.
-    return true;
+    return entries.save();
   }
 }

@@ -1,26 +1,17 @@
 package cutline.runtime.keyed;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.WireFormat;
-import cutline.runtime.Connection;
-import cutline.runtime.wire.KeyedEntries;
-import cutline.runtime.wire.KeyedEntry;
+import com.google.protobuf.UnsafeByteOperations;
 import cutline.runtime.wire.KeyedPiece;
-import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the {@link KeyedEntries} of one piece, without creating a message for each entry. */
+/** Collects the entries of one {@link KeyedPiece}. */
 final class PieceWriter {
 
   /** Limits the time that the process spends on one piece. */
   private static final int MAX_KEYS = 1_000;
 
-  private final byte[] buffer = new byte[Connection.MAX_FRAME];
-  private final CodedOutputStream out = CodedOutputStream.newInstance(buffer);
+  private final EntryWriter entries = new EntryWriter();
   private int keys;
   private String last = "";
 
@@ -30,7 +21,7 @@ final class PieceWriter {
    * @param value {@code null} to skip a key that didn't exist at the cut
    */
   boolean add(String key, byte @Nullable [] value) {
-    if (keys == MAX_KEYS || (value != null && !write(key.getBytes(UTF_8), value))) {
+    if (keys == MAX_KEYS || (value != null && !entries.add(key, value))) {
       return false;
     }
     keys++;
@@ -39,37 +30,18 @@ final class PieceWriter {
   }
 
   /** Adds entries until the piece is full. Returns whether all of them have fit. */
-  boolean addAll(Map<String, byte[]> entries) {
-    for (Map.Entry<String, byte[]> entry : entries.entrySet()) {
-      if (!add(entry.getKey(), entry.getValue())) {
+  boolean addAll(Map<String, Cell> cells) {
+    for (Cell cell : cells.values()) {
+      if (!add(cell.key, cell.value)) {
         return false;
       }
     }
     return true;
   }
 
-  private boolean write(byte[] key, byte[] value) {
-    int size =
-        CodedOutputStream.computeByteArraySize(KeyedEntry.KEY_FIELD_NUMBER, key)
-            + CodedOutputStream.computeByteArraySize(KeyedEntry.VALUE_FIELD_NUMBER, value);
-    int written = out.getTotalBytesWritten();
-    if (written > 0 && written + Integer.BYTES + size > KeyedState.MAX_BYTES) {
-      return false;
-    }
-    try {
-      out.writeTag(KeyedEntries.ENTRIES_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-      out.writeUInt32NoTag(size);
-      out.writeByteArray(KeyedEntry.KEY_FIELD_NUMBER, key);
-      out.writeByteArray(KeyedEntry.VALUE_FIELD_NUMBER, value);
-      return true;
-    } catch (IOException e) {
-      throw new AssertionError("the largest entry fits into a frame", e);
-    }
-  }
-
   KeyedPiece.Builder finish(boolean isLast) {
     return KeyedPiece.newBuilder()
-        .setEntries(ByteString.copyFrom(buffer, 0, out.getTotalBytesWritten()))
+        .setEntries(UnsafeByteOperations.unsafeWrap(entries.take()))
         .setContinuesAfter(isLast ? "" : last);
   }
 }

@@ -51,8 +51,8 @@ record Components<S, M>(
    * Loads the components. The order matters in these places:
    *
    * <ol>
-   *   <li>{@code local} comes first, because it refuses another process's store. That must happen
-   *       before {@code finishRestore}, the only load that may commit.
+   *   <li>{@code local} refuses another process's store, and {@code invoker.load} a state that it
+   *       can't read. Both precede {@code finishRestore}, the only load that may commit.
    *   <li>{@code snapshots.load} drops old cuts of the keyed state, so it follows everything that
    *       needs one: {@code finishRestore} restores a cut, and {@code restores.load} pins the cut
    *       that this process has promised to restore.
@@ -75,7 +75,6 @@ record Components<S, M>(
     CommittedEventReporter<S, M> events = new CommittedEventReporter<>(context, local);
     // The entries may fill most of the heap, so a restore changes them in place.
     KeyedState keyed = earlier == null ? loadKeyedState(context) : earlier.keyed;
-    keyed.finishRestore();
     AtomicReference<SnapshotMachine<?>> machine = new AtomicReference<>();
     ApplicationInvoker<S, M> invoker =
         new ApplicationInvoker<>(context, peers, machine::get, events, keyed);
@@ -93,11 +92,12 @@ record Components<S, M>(
       peers.forgetObjections(); // A peer whose messages disagree objects again.
     }
     invoker.at(now);
+    invoker.load();
+    keyed.finishRestore();
     restores.load();
     snapshots.load();
     undelivered.load();
     timers.load();
-    invoker.load();
     initiator.load(now);
     local.save(local.lastSnapshot());
     Starts starts = new Starts(context.store(), new Incarnation(local.incarnation(), nonce), peers);

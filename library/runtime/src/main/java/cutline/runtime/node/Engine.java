@@ -187,6 +187,14 @@ public final class Engine<S, M> {
   }
 
   /**
+   * Converts keyed state that an earlier version has stored, which that version then refuses. So
+   * call this once the start has passed every check, and before the first step.
+   */
+  public void convertStore() throws Store.StoreException {
+    components.keyed().convertRows();
+  }
+
+  /**
    * For tests and the test kit, whose stores are never lost or copied: skips the questions of a
    * start. Call this before the first step.
    */

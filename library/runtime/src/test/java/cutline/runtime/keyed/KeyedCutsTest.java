@@ -3,12 +3,8 @@ package cutline.runtime.keyed;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.fail;
 
 import cutline.core.SnapshotId;
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
-import cutline.runtime.Store.StoreException;
 import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.wire.KeyedEntries;
@@ -19,7 +15,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,31 +73,6 @@ class KeyedCutsTest {
     keyed = load(buffered);
     keyed.finishRestore();
     keyed.cuts().update(each -> requireNonNull(uses.get(each)));
-  }
-
-  private static final class CrashingStore implements Store {
-    private final MemoryStore durable = new MemoryStore();
-    int commitsLeft = Integer.MAX_VALUE;
-    long largestCommit;
-
-    @Override
-    public void commit(Batch batch) throws StoreException {
-      if (commitsLeft-- == 0) {
-        throw new StoreException("crash");
-      }
-      long bytes =
-          batch.changes().values().stream().mapToLong(each -> each == null ? 0 : each.length).sum();
-      largestCommit = Math.max(largestCommit, bytes);
-      durable.commit(batch);
-    }
-
-    @Override
-    public void scan(String prefix, BiConsumer<String, byte[]> visitor) {
-      durable.scan(prefix, visitor);
-    }
-
-    @Override
-    public void close() {}
   }
 
   /** Gives 1,000 entries a value of 10 KB each, in many commits. */
@@ -298,7 +268,7 @@ class KeyedCutsTest {
     buffered.commit();
 
     assertThat(keyed.contains("book 1")).isFalse();
-    buffered.scan("", (key, _) -> fail(key));
+    buffered.scan("", (key, _) -> assertThat(key).startsWith("keyed "));
   }
 
   @Test

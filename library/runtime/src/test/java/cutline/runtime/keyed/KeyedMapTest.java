@@ -131,6 +131,11 @@ class KeyedMapTest {
         }
         assertThat(map.tailMap(key)).containsExactlyEntriesOf(expected.tailMap(key));
         assertThat(map.reversed().keySet()).containsExactlyElementsOf(expected.reversed().keySet());
+        SortedMap<String, String> range = map.subMap("15", "4").reversed();
+        SortedMap<String, String> same = new TreeMap<>(expected.subMap("15", "4").reversed());
+        assertThat(range.headMap(key)).containsExactlyEntriesOf(same.headMap(key));
+        assertThat(range.tailMap(key)).containsExactlyEntriesOf(same.tailMap(key));
+        assertThat(range.tailMap(key).lastEntry()).isEqualTo(same.tailMap(key).lastEntry());
       }
       if (random.nextBoolean()) {
         maps.apply();

@@ -7,6 +7,7 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.runtime.MalformedException;
 import cutline.runtime.Untrusted;
+import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import cutline.runtime.node.World.Channels;
@@ -144,7 +145,16 @@ class CrashAtEveryCommitTest {
           .extracting(KeyedEntry::getKey)
           .containsExactlyElementsOf(receipts(Objects.requireNonNull(snapshot.states().get(name))));
       Set<String> stored = new TreeSet<>();
-      world.host(name).store.scan("keyed ", (key, _) -> stored.add(key.substring(6)));
+      new BufferedStore(world.host(name).store)
+          .scan(
+              "keyed ",
+              KeyedEntries.parser(),
+              (_, chunk) -> {
+                for (KeyedEntry entry : chunk.getEntriesList()) {
+                  var _ =
+                      entry.hasValue() ? stored.add(entry.getKey()) : stored.remove(entry.getKey());
+                }
+              });
       assertThat(stored).isEqualTo(receipts(world.host(name).state()));
     }
     return world.host("B").store.commits();
