@@ -199,14 +199,17 @@ public final class LogVerifier {
         return verdict(Verdict.Status.ABORTED, reason);
       }
       List<String> missing = new ArrayList<>(log.processes().names());
-      Map<String, Event> done = complete.getOrDefault(snapshot, Map.of());
-      missing.removeIf(process -> done.containsKey(process) && cut.records().containsKey(process));
+      missing.removeAll(complete.getOrDefault(snapshot, Map.of()).keySet());
       index.forEachNear(cut, this::check);
       copies.forEach(this::count);
       if (!missing.isEmpty()) {
         return verdict(
             Verdict.Status.INCOMPLETE,
             "%s had not finished when the log ended".formatted(String.join(", ", missing)));
+      }
+      if (lacksRecord()) {
+        return verdict(
+            Verdict.Status.UNPROVEN, gap == null ? "the log lacks the cut of a process" : gap);
       }
       checkClocks();
       violations.addAll(repeatedRecords.getOrDefault(snapshot, List.of()));
@@ -239,7 +242,11 @@ public final class LogVerifier {
         }
         sum = sum.add(BigInteger.valueOf(balance));
       }
-      return sum;
+      return lacksRecord() ? null : sum;
+    }
+
+    private boolean lacksRecord() {
+      return !cut.records().keySet().containsAll(log.processes().names());
     }
 
     /** Adds the message to the money in flight if the snapshot has recorded it. */

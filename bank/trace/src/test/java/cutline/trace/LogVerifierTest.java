@@ -231,6 +231,14 @@ class LogVerifierTest {
   }
 
   @Test
+  void aProcessWhoseCutIsInAGapHasStillFinished() {
+    history.record("B", "0").then("D", new EventDetails.Gap("3 events")).complete("0", "B", "D");
+    assertThat(verdict().status()).isEqualTo(Verdict.Status.UNPROVEN);
+    assertThat(verdict().reason()).isEqualTo("the log has a gap at D: 3 events");
+    assertThat(verdict().total()).isNull();
+  }
+
+  @Test
   void gapAfterAProcessHasFinishedDoesNotMatter() {
     history.record("B", "0").record("D", "0").complete("0", "B", "D");
     history.then("D", new EventDetails.Gap("3 events"));

@@ -156,8 +156,8 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
         case CANCEL -> {
           if (!snapshots.cancel()) {
             throw new Refusal(
-                "No snapshot that was started here is running. Cancel other snapshots where they"
-                    + " were started");
+                "No snapshot that you have started here is running. Any other ends at its timeout,"
+                    + " or when its branches are back");
           }
           yield null;
         }
