@@ -41,7 +41,9 @@ public final class LogVerifier {
     this.messages = new LoggedMessages(log);
     this.copies = messages.repeated();
     read();
-    this.index = new MessageIndex(messages.all(), cuts);
+    this.index =
+        new MessageIndex(
+            messages.all().stream().filter(each -> each.amount() != null).toList(), cuts);
     for (LoggedMessage copy : copies) {
       String from = copy.channel().from();
       String to = copy.channel().to();

@@ -18,6 +18,7 @@
  * @property {string} from
  * @property {string} to
  * @property {Flight[]} queue money and markers, in the order sent
+ * @property {Flight[]} markers the queue's markers
  * @property {number} count number of transfers in flight
  * @property {number} sum their total
  */
@@ -206,7 +207,7 @@ export class CutState {
     const name = key(from, to);
     let lane = this.lanes.get(name);
     if (!lane) {
-      lane = { from, to, queue: [], count: 0, sum: 0 };
+      lane = { from, to, queue: [], markers: [], count: 0, sum: 0 };
       this.lanes.set(name, lane);
       this.into.get(to)?.push(lane);
     }
@@ -220,7 +221,9 @@ export class CutState {
   #add(from, to, id, amount, snapshot, seq, sentAt) {
     const lane = this.#lane(from, to);
     if (!this.#lost.includes(id)) {
-      lane.queue.push({ id, key: key(from, to, id), amount, snapshot, seq, sentAt, place: 0 });
+      const flight = { id, key: key(from, to, id), amount, snapshot, seq, sentAt, place: 0 };
+      lane.queue.push(flight);
+      lane.markers.push(...(snapshot === null ? [] : [flight]));
       lane.count += snapshot === null ? 1 : 0;
       lane.sum += amount;
     }
@@ -230,7 +233,9 @@ export class CutState {
   #take(lane, { message, at }) {
     const index = lane.queue.findIndex(({ id }) => id === message);
     for (const flight of index < 0 ? [] : lane.queue.splice(index, 1)) {
-      if (flight.snapshot === null && !flight.isCopy) {
+      if (flight.snapshot !== null) {
+        lane.markers = lane.markers.filter((one) => one !== flight);
+      } else if (!flight.isCopy) {
         lane.count--;
         lane.sum -= flight.amount;
       }

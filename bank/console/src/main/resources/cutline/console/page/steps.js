@@ -85,7 +85,7 @@ function transfer(event, recording, state) {
   if (!caught) {
     return `${reached} before ${to} had recorded, so it isn't caught: it is part of ${to}'s balance.`;
   }
-  return !recording.parts.has(from) || state.lane(from, to)?.queue.some(({ snapshot }) => snapshot === recording.id)
+  return !recording.parts.has(from) || state.lane(from, to)?.markers.some(({ snapshot }) => snapshot === recording.id)
     ? `${reached} after ${to} had recorded, but before ${from}'s marker, so it was caught in flight.`
     : `${reached} after ${to} had recorded, but had left ${from} before ${from} recorded, so it was caught in flight.`;
 }

@@ -3,9 +3,11 @@ package cutline.simulation.scenario;
 import cutline.core.ChannelOrder;
 import cutline.core.Marker;
 import cutline.core.SnapshotId;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A channel in a {@link TickWorld}. Each message has a tick before which it cannot arrive. */
@@ -26,7 +28,11 @@ final class TickChannel {
   final int from;
   final int to;
   private final ChannelOrder order;
-  private final List<Entry> entries = new ArrayList<>();
+
+  /**
+   * A FIFO channel has one queue, and an unordered one has a queue for each tick. None is empty.
+   */
+  private final NavigableMap<Long, Deque<Entry>> queues = new TreeMap<>();
 
   TickChannel(int from, int to, ChannelOrder order) {
     this.from = from;
@@ -34,45 +40,52 @@ final class TickChannel {
     this.order = order;
   }
 
+  private Deque<Entry> queue(long due) {
+    return queues.computeIfAbsent(order == ChannelOrder.FIFO ? 0 : due, _ -> new ArrayDeque<>());
+  }
+
   void add(long due, Content message) {
-    entries.add(new Entry(due, message));
+    queue(due).add(new Entry(due, message));
   }
 
   void addFirst(long due, Content message) {
-    entries.addFirst(new Entry(due, message));
+    queue(due).addFirst(new Entry(due, message));
   }
 
-  /** Inserts a message ahead of all money sent since the last marker. */
+  /** Inserts a message ahead of all money sent since its queue's last marker. */
   void addBeforeMoney(long due, Content message) {
-    int index = entries.size();
-    while (index > 0 && entries.get(index - 1).message() instanceof Tokens) {
-      index--;
-    }
-    entries.add(index, new Entry(due, message));
+    long money =
+        queue(due).reversed().stream().takeWhile(each -> each.message() instanceof Tokens).count();
+    overtake(money, due, message);
   }
 
-  /** Inserts a message ahead of the last message. */
+  /** Inserts a message ahead of its queue's last message. */
   void addBeforeLast(long due, Content message) {
-    entries.add(Math.max(0, entries.size() - 1), new Entry(due, message));
+    overtake(1, due, message);
   }
 
-  private @Nullable Entry next() {
-    return order == ChannelOrder.FIFO
-        ? entries.isEmpty() ? null : entries.getFirst()
-        : entries.stream().min(Comparator.comparingLong(Entry::due)).orElse(null);
+  private void overtake(long count, long due, Content message) {
+    Deque<Entry> queue = queue(due);
+    Deque<Entry> overtaken = new ArrayDeque<>();
+    while (overtaken.size() < count && !queue.isEmpty()) {
+      overtaken.addFirst(queue.removeLast());
+    }
+    add(due, message);
+    queue.addAll(overtaken);
   }
 
   long due() {
-    Entry next = next();
-    return next == null ? Long.MAX_VALUE : next.due();
+    return queues.isEmpty() ? Long.MAX_VALUE : queues.firstEntry().getValue().getFirst().due();
   }
 
   @Nullable Content poll(long now) {
-    Entry next = next();
-    if (next == null || next.due() > now) {
+    if (queues.isEmpty() || due() > now) {
       return null;
     }
-    entries.remove(next);
-    return next.message();
+    Deque<Entry> first = queues.firstEntry().getValue();
+    if (first.size() == 1) {
+      queues.pollFirstEntry();
+    }
+    return first.removeFirst().message();
   }
 }
