@@ -102,7 +102,8 @@ class LocalBankIT implements BankCommands.Listener {
         assertThat(type(commands, "s")).isEmpty();
         awaitSnapshots(1);
         awaitProven(header, 1);
-        assertThat(type(commands, "c")).startsWith("No snapshot that you have started here is running.");
+        assertThat(type(commands, "c"))
+            .startsWith("No snapshot that you have started here is running.");
         assertThat(type(commands, "k B"))
             .isEqualTo("B killed. Money in flight to or from B waits until it restarts.");
         assertThat(type(commands, "k B")).isEqualTo("B is already dead");
