@@ -79,13 +79,14 @@ class DemoPageIT {
       Browser.awaitText(page.locator(".last"), ".*= \\$4,000 ✓ exact.*");
       Browser.awaitText(page.locator("#total"), "\\$4,000");
 
+      // The log may lack events of that snapshot, but not of the next ones.
+      takeASnapshotAndCompareTheScreens(page);
+      page.locator("[role=option]").first().click(); // Even a chosen snapshot gives way.
+      takeASnapshotAndCompareTheScreens(page);
       page.keyboard().press("2");
       page.locator(".cut.chosen").waitFor();
       page.keyboard().press("x");
       Browser.awaitText(page.locator("p.verdict"), "✓ Every arrow .*");
-      takeASnapshotAndCompareTheScreens(page);
-      page.locator("[role=option]").first().click(); // Even a chosen snapshot gives way.
-      takeASnapshotAndCompareTheScreens(page);
       tmux.line("q");
       tmux.awaitLine("^Reproduce: .*");
     }
