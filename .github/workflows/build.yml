@@ -26,6 +26,8 @@ jobs:
           java-version: |
             21
             25
+      - uses: actions/setup-node@v6
+        with: { node-version: 26 }
       - run: git config --system safe.directory '*'
       - run: JAVA_21_HOME=$JAVA_HOME_21_X64 .ci/run ${{ matrix.part }}
 

@@ -11,7 +11,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <protoc.version>4.36.2</protoc.version>
+    <protoc.version>4.37.1</protoc.version>
   </properties>
 
   <dependencyManagement>
@@ -57,7 +57,7 @@
         <!-- Downloads protoc, and runs it on src/main/protobuf. -->
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>5.1.8</version>
+        <version>5.1.14</version>
         <configuration>
           <protoc>${protoc.version}</protoc>
         </configuration>
@@ -77,7 +77,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
     </plugins>
   </build>

@@ -15,7 +15,7 @@
   <description>Apache Flink jobs that `verification/bench` measures; not part of the product</description>
 
   <properties>
-    <flink.version>2.3.0</flink.version>
+    <flink.version>2.4.0</flink.version>
     <jar.main>cutline.peers.flink.FlinkBank</jar.main>
   </properties>
 
@@ -25,7 +25,7 @@
         <!-- The version that Flink requires; some of its libraries request older ones. -->
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-lang3</artifactId>
-        <version>3.18.0</version>
+        <version>3.22.0</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

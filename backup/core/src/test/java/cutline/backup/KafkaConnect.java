@@ -26,7 +26,7 @@ final class KafkaConnect implements AutoCloseable {
 
   /** Versions that fit together. Debezium 2.5 is the last one without {@code no_data}. */
   enum Release {
-    CURRENT("4.3.1", "3.7.1.Final"),
+    CURRENT("4.4.0", "3.8.0.Final"),
     OLD("3.9.1", "2.5.4.Final");
 
     final String connect;

@@ -270,7 +270,7 @@ final class LogLine {
           "a list of strings of at most %d characters, without control characters"
               .formatted(MAX_TEXT));
     }
-    return texts;
+    return List.copyOf(texts);
   }
 
   private <T> T required(String name, @Nullable T value, String allowed) throws EventLogException {

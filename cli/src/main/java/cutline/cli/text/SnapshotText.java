@@ -44,7 +44,7 @@ public final class SnapshotText {
     snapshot.channels().forEach((channel, transfers) -> channels.add(inFlight(channel, transfers)));
     lines.addAll(rows("in flight", bankSnapshot.inFlightTotal(), width, channels));
     lines.addAll(rows("total", bankSnapshot.total(), width, List.of(verdict(bankSnapshot))));
-    return lines;
+    return List.copyOf(lines);
   }
 
   public static List<String> ofClients(BankSnapshot bankSnapshot) {
@@ -73,7 +73,7 @@ public final class SnapshotText {
     lines.add(
         "Total: $%,d of $%,d %s"
             .formatted(bankSnapshot.total(), bankSnapshot.expected(), verdict(bankSnapshot)));
-    return lines;
+    return List.copyOf(lines);
   }
 
   private static String incomplete(SnapshotResult<BranchState, Transfer> snapshot) {

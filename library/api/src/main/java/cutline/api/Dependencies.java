@@ -17,7 +17,7 @@ final class Dependencies {
 
   static void requireNetty() {
     if (!has("io.netty.channel.MultiThreadIoEventLoopGroup")) {
-      throw unsuitable("Netty 4.2 (with Spring Boot, set netty.version to 4.2.21.Final)");
+      throw unsuitable("Netty 4.2 (with Spring Boot, set netty.version to 4.2.22.Final)");
     }
   }
 
@@ -40,7 +40,7 @@ final class Dependencies {
       IllegalStateException refusal =
           unsuitable(
               "Jackson 3.1 or later, and matching annotations (add the dependency"
-                  + " com.fasterxml.jackson.core:jackson-annotations 2.22)");
+                  + " com.fasterxml.jackson.core:jackson-annotations 2.23)");
       refusal.initCause(e);
       throw refusal;
     }

@@ -240,7 +240,7 @@ public final class DebeziumRestore implements LaterRecords {
         .accept(
             "Before you start the application, put the connectors' new names and snapshot.mode into everything that deploys them.");
     notes.add(uncheckedOffsets());
-    return notes;
+    return List.copyOf(notes);
   }
 
   /** Kafka Connect doesn't show the offsets of a deleted connector. */

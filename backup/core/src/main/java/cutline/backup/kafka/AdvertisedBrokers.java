@@ -16,8 +16,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.internals.ClusterResourceListeners;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
  * Explains a timeout. A client asks the first broker for the brokers' advertised addresses, and
@@ -45,6 +45,7 @@ final class AdvertisedBrokers {
 
   private static List<Node> read(AdminClientConfig config) {
     LogContext log = new LogContext();
+    List<String> servers = config.getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG);
     try (Metrics metrics = new Metrics();
         Metadata metadata =
             new Metadata(
@@ -52,6 +53,7 @@ final class AdvertisedBrokers {
         NetworkClient client =
             ClientUtils.createNetworkClient(
                 config,
+                servers,
                 metrics,
                 "cutline",
                 log,
@@ -61,10 +63,10 @@ final class AdvertisedBrokers {
                 metadata,
                 null,
                 null)) {
-      metadata.bootstrap(ClientUtils.parseAndValidateAddresses(config));
+      ClientUtils.maybeBootstrapMetadataSynchronously(config, servers, metadata);
       for (long start = System.nanoTime(); System.nanoTime() - start < TIMEOUT.toNanos(); ) {
         client.poll(POLL_MILLIS, Time.SYSTEM.milliseconds());
-        if (!metadata.fetch().isBootstrapConfigured()) {
+        if (metadata.lastSuccessfulUpdate() > 0) {
           return metadata.fetch().nodes();
         }
       }

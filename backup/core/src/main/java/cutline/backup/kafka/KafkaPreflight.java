@@ -63,7 +63,7 @@ public final class KafkaPreflight {
     checkTopics();
     checkGroups();
     starts = kafka.startOffsets(partitions());
-    return refusals;
+    return List.copyOf(refusals);
   }
 
   private void checkTopics() throws BackupException, InterruptedException {

@@ -19,7 +19,7 @@ export class ActionsMenu extends HTMLElement {
 
   connectedCallback() {
     this.replaceChildren(this.#button, this.#list);
-    this.#button.addEventListener("click", () => this.#open(this.#list.hidden));
+    this.#button.addEventListener("click", () => this.#open(Boolean(this.#list.hidden)));
     this.addEventListener("keydown", (event) => this.#key(event));
     document.addEventListener("click", (event) => {
       if (!this.contains(/** @type {Node} */ (event.target))) {

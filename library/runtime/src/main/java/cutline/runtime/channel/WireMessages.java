@@ -109,7 +109,7 @@ public final class WireMessages {
           new SnapshotId(
               topology.name(initiator), recorded.getIncarnation(), recorded.getNumber()));
     }
-    return carried;
+    return List.copyOf(carried);
   }
 
   public static cutline.runtime.wire.SnapshotId id(SnapshotId id) {

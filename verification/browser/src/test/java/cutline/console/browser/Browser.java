@@ -1,5 +1,6 @@
 package cutline.console.browser;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -9,6 +10,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.TimeoutError;
+import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import cutline.testing.Prerequisite;
@@ -113,6 +115,11 @@ final class Browser implements AutoCloseable {
                     .setReducedMotion(motion));
     contexts.add(context);
     return context;
+  }
+
+  /** Returns where an element is. It must be visible. */
+  static BoundingBox box(Locator element) {
+    return requireNonNull(element.boundingBox());
   }
 
   static void awaitText(Locator where, String pattern) {

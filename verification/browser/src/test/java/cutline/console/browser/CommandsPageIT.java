@@ -127,8 +127,8 @@ class CommandsPageIT {
     bank.add("A", new EventDetails.Restart(null));
     await(".waiting", "Snapshot B.1.1 is waiting for D.*");
     console.log().notice(Notice.of("D was killed. ".repeat(10)));
-    BoundingBox notice = page.locator("#notices p").boundingBox();
-    assertThat(notice.y + notice.height).isLessThan(page.locator("main").boundingBox().y);
+    BoundingBox notice = Browser.box(page.locator("#notices p"));
+    assertThat(notice.y + notice.height).isLessThan(Browser.box(page.locator("main")).y);
     page.getByText("Cancel").click();
     awaitCommands("cancel");
   }

@@ -66,9 +66,9 @@ class DemoPageIT {
       Browser.awaitText(page.locator(".last"), ".*No total.*canceled \\(no report from A\\)");
       page.keyboard().press("s");
       Browser.awaitText(page.locator(".waiting:visible"), ".*waiting for A.*");
-      assertThat(page.locator("#notices").boundingBox().x)
+      assertThat(Browser.box(page.locator("#notices")).x)
           .as("notices are beside the picture")
-          .isGreaterThanOrEqualTo(page.locator("bank-stage").boundingBox().width);
+          .isGreaterThanOrEqualTo(Browser.box(page.locator("bank-stage")).width);
       page.keyboard().press(" ");
       Browser.awaitText(page.locator(".mode"), "PAST");
       page.locator("timeline-bar > input").fill("1"); // Here, all branches were running.

@@ -1,5 +1,7 @@
 package cutline.console.browser;
 
+import static java.util.Objects.requireNonNull;
+
 import com.microsoft.playwright.Page;
 import cutline.console.Console;
 import cutline.console.web.AccessKeys;
@@ -52,13 +54,15 @@ class FramesBenchmark {
   }
 
   private static int discs(Page page) {
-    return (int) page.evaluate("() => document.querySelector('bank-stage')?.drawn ?? 0");
+    return (int)
+        requireNonNull(page.evaluate("() => document.querySelector('bank-stage')?.drawn ?? 0"));
   }
 
   private static double firstPaint(Page page) {
     return ((Number)
-            page.evaluate(
-                "() => performance.getEntriesByName('first-contentful-paint')[0]?.startTime ?? -1"))
+            requireNonNull(
+                page.evaluate(
+                    "() => performance.getEntriesByName('first-contentful-paint')[0]?.startTime ?? -1")))
         .doubleValue();
   }
 
@@ -82,7 +86,7 @@ class FramesBenchmark {
                 })
                 """,
                 SECONDS);
-    double sum = gaps.stream().mapToDouble(Number::doubleValue).sum();
+    double sum = requireNonNull(gaps).stream().mapToDouble(Number::doubleValue).sum();
     double slowest =
         gaps.stream()
             .mapToDouble(Number::doubleValue)

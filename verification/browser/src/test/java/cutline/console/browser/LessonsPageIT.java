@@ -1,6 +1,7 @@
 package cutline.console.browser;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -28,7 +29,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -100,7 +100,7 @@ class LessonsPageIT {
   }
 
   private static String next(Page page) {
-    return page.locator("button.next").textContent();
+    return requireNonNull(page.locator("button.next").textContent());
   }
 
   @Test
@@ -220,7 +220,7 @@ class LessonsPageIT {
   }
 
   private static void assertShows(Page page, WatchedLog log, long seq, String where) {
-    LogState state = Objects.requireNonNull(log.at(seq));
+    LogState state = requireNonNull(log.at(seq));
     List<String> amounts = new ArrayList<>();
     state.balances().values().forEach(balance -> amounts.add("$%,d".formatted(balance)));
     amounts.add("$%,d".formatted(state.inFlightTotal()));
@@ -256,9 +256,9 @@ class LessonsPageIT {
     page.locator(".card").first().waitFor();
     page.navigate(
         page.url().replace("#learn", "api.js")); // This has the key, but no page of its own.
-    try (InputStream script =
-        Objects.requireNonNull(getClass().getResourceAsStream("lessons.js"))) {
-      Map<?, ?> seen = (Map<?, ?>) page.evaluate(new String(script.readAllBytes(), UTF_8));
+    try (InputStream script = requireNonNull(getClass().getResourceAsStream("lessons.js"))) {
+      Map<?, ?> seen =
+          (Map<?, ?>) requireNonNull(page.evaluate(new String(script.readAllBytes(), UTF_8)));
       assertThat(seen.get("faults")).isEqualTo(List.of());
       assertThat(seen.values()).as("%s", seen).noneMatch(Integer.valueOf(0)::equals);
     }

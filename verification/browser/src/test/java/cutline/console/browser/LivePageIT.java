@@ -1,5 +1,6 @@
 package cutline.console.browser;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -24,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -109,7 +111,7 @@ class LivePageIT {
       String expected = amount(balances.get(names.get(i)).getAsLong());
       Locator cell =
           page.locator("state-table tbody").first().locator("tr").nth(i).locator("td").first();
-      page.waitForCondition(() -> cell.textContent().equals(expected));
+      page.waitForCondition(() -> expected.equals(cell.textContent()));
     }
   }
 
@@ -131,7 +133,7 @@ class LivePageIT {
                 page.evaluate(
                     "() => ['balances', 'in-flight', 'total']"
                         + ".map(id => document.getElementById(id).textContent)");
-        assertThat(figures.get(2)).isEqualTo("$4,000");
+        assertThat(requireNonNull(figures).get(2)).isEqualTo("$4,000");
         assertThat(dollars(figures.get(0)) + dollars(figures.get(1))).isEqualTo(4_000);
         assertThat(state(page).get("total").getAsLong()).isEqualTo(4_000);
         balances.add(figures.get(0));
@@ -336,7 +338,7 @@ class LivePageIT {
         Browser.awaitText(page.locator("#in-flight"), "\\$[1-9].*");
         String place = page.locator("timeline-bar .place").textContent();
         page.waitForCondition(
-            () -> !page.locator("timeline-bar .place").textContent().equals(place));
+            () -> !Objects.equals(page.locator("timeline-bar .place").textContent(), place));
         assertThat(shown(page, "total")).isEqualTo("$4,000");
       }
     }
@@ -384,7 +386,8 @@ class LivePageIT {
     page.navigate(console.launchLink());
     try (Trade _ = new Trade(console.log(), 1_000, 100, DELAY)) {
       Locator slider = page.locator("timeline-bar > input");
-      page.waitForCondition(() -> slider.evaluate("input => input.max > 200").equals(true));
+      page.waitForCondition(
+          () -> Objects.equals(slider.evaluate("input => input.max > 200"), true));
       page.keyboard().press(" ");
       slider.fill("100");
       Browser.awaitText(page.locator("timeline-bar .place"), "event 100 of .*");
@@ -462,7 +465,7 @@ class LivePageIT {
     assertThat(page.locator("bank-stage").innerHTML()).isEqualTo(picture);
     List<Double> fromTheLeft =
         Stream.of("$3", "marker", "$2")
-            .map(text -> page.locator(".token:has-text('" + text + "')").first().boundingBox().x)
+            .map(text -> Browser.box(page.locator(".token:has-text('" + text + "')").first()).x)
             .toList();
     assertThat(fromTheLeft).isSorted().doesNotHaveDuplicates();
   }

@@ -308,9 +308,9 @@ class ReceiptPageIT {
     page.keyboard().press("-");
     await(".factor", "1/2×");
     await(".why", "\\$99 reached B.*");
-    BoundingBox main = page.locator("main").boundingBox();
+    BoundingBox main = Browser.box(page.locator("main"));
     for (String selector : List.of("bank-stage", ".why", "button.first")) {
-      BoundingBox box = page.locator(selector).boundingBox();
+      BoundingBox box = Browser.box(page.locator(selector));
       assertThat(box.y).as(selector).isBetween(main.y, main.y + main.height - box.height);
     }
   }

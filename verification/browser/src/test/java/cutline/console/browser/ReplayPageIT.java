@@ -1,5 +1,6 @@
 package cutline.console.browser;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -101,7 +103,8 @@ class ReplayPageIT {
     Browser.awaitText(title, "Snapshot .+");
     String first = title.textContent();
     page.keyboard().press("End");
-    page.waitForCondition(() -> !title.textContent().equals(first) && page.url().contains("t=350"));
+    page.waitForCondition(
+        () -> !Objects.equals(title.textContent(), first) && page.url().contains("t=350"));
     page.locator("[role=option]").first().click();
     page.waitForCondition(() -> page.url().contains("snapshot=A.1.1"));
     page.reload();
@@ -167,7 +170,7 @@ class ReplayPageIT {
 
   private static List<String> cutXs(Page page) {
     String points = page.locator("space-time .cut.chosen").getAttribute("points");
-    return Arrays.stream(points.split(" "))
+    return Arrays.stream(requireNonNull(points).split(" "))
         .map(point -> point.split(",", 2)[0])
         .distinct()
         .toList();
@@ -206,7 +209,8 @@ class ReplayPageIT {
     Matcher money = Pattern.compile("<image [^>]*width=\"([\\d.]+)").matcher(picture);
     assertThat(money.find()).isTrue();
     Number width = (Number) page.locator("bank-stage").evaluate("e => e.clientWidth");
-    assertThat(Double.parseDouble(money.group(1))).isCloseTo(width.doubleValue(), within(1.0));
+    assertThat(Double.parseDouble(money.group(1)))
+        .isCloseTo(requireNonNull(width).doubleValue(), within(1.0));
     String log = file(choose(page, "ShiViz log"));
     // ShiViz parses logs with a JavaScript regular expression, so the test does the same.
     Object parsed =
@@ -274,6 +278,6 @@ class ReplayPageIT {
                 "() => [...performance.getEntriesByType('navigation'),"
                     + " ...performance.getEntriesByType('resource')].filter(e =>"
                     + " !e.name.includes('/api/')).reduce((sum, e) => sum + e.decodedBodySize, 0)");
-    assertThat(bytes.longValue()).isBetween(50_000L, 300L * 1024);
+    assertThat(requireNonNull(bytes).longValue()).isBetween(50_000L, 300L * 1024);
   }
 }

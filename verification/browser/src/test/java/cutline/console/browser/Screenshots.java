@@ -92,7 +92,7 @@ class Screenshots {
   }
 
   private static Page.ScreenshotOptions clip(Locator element) {
-    BoundingBox box = element.boundingBox();
+    BoundingBox box = Browser.box(element);
     return new Page.ScreenshotOptions().setClip(box.x, box.y, box.width, box.height);
   }
 

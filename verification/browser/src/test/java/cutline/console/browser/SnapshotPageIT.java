@@ -14,6 +14,7 @@ import cutline.trace.EventDetails;
 import cutline.trace.LocalEvent;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
@@ -178,7 +179,7 @@ class SnapshotPageIT {
     page.waitForCondition(commands::tryAcquire);
     idle(20, 1_000_000);
     snapshot(1);
-    page.waitForCondition(() -> page.evaluate("steps.length >= 9").equals(true));
+    page.waitForCondition(() -> Objects.equals(page.evaluate("steps.length >= 9"), true));
     assertThat(page.evaluate("steps"))
         .isEqualTo(List.of("A", "AC", "AB", "C", "B", "BC", "BA", "CB", "CA"));
     Browser.awaitText(page.locator(".last"), ".*= \\$3,000 ✓ exact.*order A, C, B.*");
