@@ -128,10 +128,16 @@ class HostileDatagramsTest {
 
   @Test
   void aTokenIsUselessFromAnotherAddress() throws IOException {
-    // The dialer's second datagram contains a token that is valid only for the dialer's address.
-    byte[] withToken = wire.recorded().get(1);
+    byte[] withToken =
+        wire.recorded().stream().filter(HostileDatagramsTest::hasToken).findFirst().orElseThrow();
     assertThat(answered(withToken)).isZero();
     assertThat(server.accepted()).isOne();
+  }
+
+  /** In an Initial packet, the token's length follows two connection ids (RFC 9000, 17.2.2). */
+  private static boolean hasToken(byte[] datagram) {
+    int source = 6 + datagram[5];
+    return (datagram[0] & 0xF0) == 0xC0 && datagram[source + 1 + datagram[source]] != 0;
   }
 
   @Test
