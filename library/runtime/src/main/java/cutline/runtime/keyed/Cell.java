@@ -8,19 +8,51 @@ final class Cell {
   /** Added to each entry's size in the log. It keeps {@link Segments} small if entries are tiny. */
   private static final int OVERHEAD = 32;
 
-  final String key;
-
-  /** The value; {@code null} once the entry is removed. If its key returns, that is a new cell. */
-  byte @Nullable [] value;
-
-  boolean isUnsaved;
+  private final String key;
+  private byte @Nullable [] value;
+  private boolean isUnsaved;
 
   // Where Segments lists this cell. A reference would cost the garbage collector more than numbers.
-  int segment;
-  int slot = -1;
+  private int segment;
+  private int slot = -1;
 
   Cell(String key) {
     this.key = key;
+  }
+
+  String key() {
+    return key;
+  }
+
+  /** Returns {@code null} once the entry is removed. If its key returns, that is a new cell. */
+  byte @Nullable [] value() {
+    return value;
+  }
+
+  void setValue(byte @Nullable [] value) {
+    this.value = value;
+  }
+
+  boolean isUnsaved() {
+    return isUnsaved;
+  }
+
+  void setUnsaved(boolean isUnsaved) {
+    this.isUnsaved = isUnsaved;
+  }
+
+  int segment() {
+    return segment;
+  }
+
+  /** Returns the cell's index in its segment; -1 if it is in none. */
+  int slot() {
+    return slot;
+  }
+
+  void moveTo(int segment, int slot) {
+    this.segment = segment;
+    this.slot = slot;
   }
 
   /** Returns how much of the log the entry, or its removal, counts for. */

@@ -82,7 +82,7 @@ final class ChangeLog {
   private Cell apply(String key, byte @Nullable [] value) {
     Cell cell = cells.computeIfAbsent(key, Cell::new);
     liveBytes -= cell.liveBytes();
-    cell.value = value;
+    cell.setValue(value);
     liveBytes += cell.liveBytes();
     if (value == null) {
       cells.remove(key);
@@ -112,14 +112,17 @@ final class ChangeLog {
    * @param value is copied; {@code null} removes the entry
    */
   Cell set(String key, @Nullable Cell cell, byte @Nullable [] value) {
-    if (cell != null && cell.value != null && value != null && cell.value.length == value.length) {
+    if (cell != null
+        && cell.value() != null
+        && value != null
+        && cell.value().length == value.length) {
       // A new array would lengthen the garbage collector's pauses, which would have to copy it.
-      System.arraycopy(value, 0, cell.value, 0, value.length);
+      System.arraycopy(value, 0, cell.value(), 0, value.length);
     } else {
       cell = apply(key, value == null ? null : value.clone());
     }
-    if (!cell.isUnsaved) {
-      cell.isUnsaved = true;
+    if (!cell.isUnsaved()) {
+      cell.setUnsaved(true);
       unsaved.add(cell);
     }
     return cell;
@@ -127,7 +130,7 @@ final class ChangeLog {
 
   boolean isUnsaved(String key) {
     Cell cell = cells.get(key);
-    return cell != null && cell.isUnsaved;
+    return cell != null && cell.isUnsaved();
   }
 
   int unsavedCount() {
@@ -178,9 +181,10 @@ final class ChangeLog {
   private int appendChunk(List<Cell> changed, int first) {
     segments.addChunk(nextNumber);
     int next = first;
-    while (next < changed.size() && writer.add(changed.get(next).key, changed.get(next).value)) {
+    while (next < changed.size()
+        && writer.add(changed.get(next).key(), changed.get(next).value())) {
       Cell written = changed.get(next++);
-      written.isUnsaved = false;
+      written.setUnsaved(false);
       segments.add(written);
     }
     store.put(key(nextNumber++), writer.take());
@@ -195,7 +199,7 @@ final class ChangeLog {
     for (int done = 0; done < rows.size(); ) {
       int first = done;
       done = appendChunk(rows, first);
-      rows.subList(first, done).forEach(cell -> store.delete(StoreKey.KEYED.key(cell.key)));
+      rows.subList(first, done).forEach(cell -> store.delete(StoreKey.KEYED.key(cell.key())));
       store.commitIfLarge();
     }
     if (!rows.isEmpty()) {

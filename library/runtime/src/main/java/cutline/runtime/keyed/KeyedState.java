@@ -75,13 +75,13 @@ public final class KeyedState {
     this.cuts = cuts;
     this.entries = new ChangeLog(store);
     List<Cell> cells = entries.inLogOrder();
-    cells.sort(Comparator.comparing(cell -> cell.key)); // Random insertions would be slower.
+    cells.sort(Comparator.comparing(Cell::key)); // Random insertions would be slower.
     for (Cell cell : cells) {
       try {
         add(cell);
-        timers.changed(cell.key, null, cell.value);
+        timers.changed(cell.key(), null, cell.value());
       } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-        throw new Store.StoreException("the entry '" + cell.key + "' is corrupt", e);
+        throw new Store.StoreException("the entry '" + cell.key() + "' is corrupt", e);
       }
     }
     cuts.resume();
@@ -164,7 +164,7 @@ public final class KeyedState {
 
   byte @Nullable [] get(String key) {
     Cell cell = entries.get(key);
-    return cell == null || cell.value == null ? null : cell.value.clone();
+    return cell == null || cell.value() == null ? null : cell.value().clone();
   }
 
   int size(String name) {
@@ -198,7 +198,7 @@ public final class KeyedState {
   /** Changes an entry. If {@code value} is {@code null}, deletes the entry. */
   void set(String key, byte @Nullable [] value) {
     Cell cell = entries.get(key);
-    byte[] old = cell == null ? null : cell.value;
+    byte[] old = cell == null ? null : cell.value();
     if (Arrays.equals(old, value)) {
       return;
     }
@@ -223,8 +223,8 @@ public final class KeyedState {
   }
 
   private void add(Cell cell) {
-    sorted.put(cell.key, cell);
-    count(cell.key, 1);
+    sorted.put(cell.key(), cell);
+    count(cell.key(), 1);
   }
 
   /** Accounts for a key that was added (1) or removed (-1). */

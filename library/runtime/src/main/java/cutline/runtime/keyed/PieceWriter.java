@@ -32,7 +32,7 @@ final class PieceWriter {
   /** Adds entries until the piece is full. Returns whether all of them have fit. */
   boolean addAll(Map<String, Cell> cells) {
     for (Cell cell : cells.values()) {
-      if (!add(cell.key, cell.value)) {
+      if (!add(cell.key(), cell.value())) {
         return false;
       }
     }

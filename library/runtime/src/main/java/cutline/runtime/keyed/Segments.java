@@ -63,12 +63,11 @@ final class Segments {
 
   /** Notes that the newest chunk has a cell's value, or its removal. */
   void add(Cell cell) {
-    if (cell.slot >= 0) {
-      segments.get(cell.segment - oldest).cells.set(cell.slot, null);
+    if (cell.slot() >= 0) {
+      segments.get(cell.segment() - oldest).cells.set(cell.slot(), null);
     }
-    if (cell.value != null) {
-      cell.segment = oldest + segments.size() - 1;
-      cell.slot = segments.getLast().cells.size();
+    if (cell.value() != null) {
+      cell.moveTo(oldest + segments.size() - 1, segments.getLast().cells.size());
       segments.getLast().cells.add(cell);
     }
     grow(cell.bytes());
@@ -98,7 +97,7 @@ final class Segments {
     }
     List<Cell> live = new ArrayList<>();
     removed.addLiveTo(live);
-    live.forEach(cell -> cell.slot = -1);
+    live.forEach(cell -> cell.moveTo(0, -1));
     return live;
   }
 }
