@@ -122,9 +122,9 @@ public class ExactlyOnceTimersTest {
       delimiter = '|',
       textBlock =
           """
-          KeyedState | timers.changed(cell.key, null, cell.value); | ;
-          ChangeLog  | if (!cell.isUnsaved) {                      | if (!cell.isUnsaved && value != null) {
-          KeyedState | rollBack(entry.getKey(),                    | if (!entry.getKey().contains("timers")) rollBack(entry.getKey(),
+          KeyedState | timers.changed(cell.key(), null, cell.value()); | ;
+          ChangeLog  | if (!cell.isUnsaved()) {                        | if (!cell.isUnsaved() && value != null) {
+          KeyedState | rollBack(entry.getKey(),                        | if (!entry.getKey().contains("timers")) rollBack(entry.getKey(),
           """)
   void aPlantedBugIsFound(String type, String code, String bug, @TempDir Path directory)
       throws Exception {
