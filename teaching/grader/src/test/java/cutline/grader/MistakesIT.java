@@ -106,7 +106,7 @@ class MistakesIT {
       bank.py greeting,lost,three | all | fails channels markers framing, unjudged completion, maybe conservation | : money in flight not recorded;.* marker missing; messages not read one by one$
       bank.py serial,reconnect,hangup,timer,onerecv,last | all | fails channels framing, maybe conservation | : money in flight not recorded; messages not read one by one$
       bank.py serial,reconnect,hangup,timer,lost | all | fails channels, maybe framing conservation | : money in flight not recorded$
-      bank.py serial,reconnect,hangup,timer,sleepy | all | fails completion, unjudged channels markers framing conservation output | (?s)try a longer interval.*: money arrives faster than it is read$
+      bank.py serial,reconnect,hangup,timer,sleepy | all | fails completion, unjudged channels markers framing conservation, maybe output | (?s)try a longer interval.*: money arrives faster than it is read$
       bank.py tags,minus | all | fails output | points: not one amount for each channel$
       bank.py outgoing,lost,timer | all | fails channels, unjudged conservation, maybe framing | : wrong sum$
       bank.py tags | all | fails output | 2 entries for 1 channel
