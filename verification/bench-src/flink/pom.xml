@@ -15,7 +15,7 @@
   <description>Apache Flink jobs that `verification/bench` measures; not part of the product</description>
 
   <properties>
-    <flink.version>2.4.0</flink.version>
+    <flink.version>2.3.0</flink.version>
     <jar.main>cutline.peers.flink.FlinkBank</jar.main>
   </properties>
 
