@@ -447,6 +447,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     }
 
     @Override
+    public void membershipChanged(String sentence) {
+      problems.log("peers", Level.INFO, sentence, null);
+    }
+
+    @Override
     public void connected(String peer) {
       connected.add(peer);
       peersChanged();

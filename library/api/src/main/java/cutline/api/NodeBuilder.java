@@ -84,9 +84,13 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   /**
-   * Adds nodes to the system, with their names and addresses ({@code host:port}). To change the set
-   * of names, start a new system {@link #startFrom} a snapshot. If you include this node, you can
-   * leave out {@link #listen(int)}.
+   * Adds nodes to the system, with their names and addresses ({@code host:port}). If you include
+   * this node, you can leave out {@link #listen(int)}.
+   *
+   * <p>To add a node to a running system, put it into everyone's peers, and restart the nodes one
+   * at a time. Until all have the same peers, snapshots and restores are refused, and earlier
+   * snapshots can no longer be restored. A name can be taken out again only if that node has never
+   * connected, and no message is waiting for it. Otherwise, {@link #start} fails.
    *
    * <p>For a node with a {@link #standby}, list every address at which it may run, as in {@code
    * b1:7101,b2:7101}. Each process of that node then needs {@code listen}. If a host's name has
@@ -218,8 +222,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * GlobalSnapshot#without}.
    *
    * <p>The snapshot is applied only at the first start. Later starts resume from the store, with or
-   * without this setting. If the first start is interrupted, repeat it with this setting. The whole
-   * file must fit into two thirds of the heap.
+   * without this setting, also after you have added nodes. If the first start is interrupted,
+   * repeat it with this setting. The whole file must fit into two thirds of the heap.
    */
   public NodeBuilder<S, M, A> startFrom(Path savedSnapshot) {
     snapshot = savedSnapshot;

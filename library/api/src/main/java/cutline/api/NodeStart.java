@@ -7,7 +7,6 @@ import cutline.runtime.Network;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Store;
 import cutline.runtime.node.Endpoint;
-import cutline.runtime.node.StoredProcess;
 import cutline.runtime.node.Watchdog;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -68,7 +67,10 @@ record NodeStart<S, M, A extends Application<S, M>>(
     SortedSet<String> names = new TreeSet<>(peers.keySet());
     names.add(name);
     Topology topology = Topology.complete(names, ChannelOrder.FIFO);
-    NodeConfig config = NodeConfig.of(fillIfNew(store, names), name, topology);
+    if (snapshot != null) {
+      Origin.applyOnce(snapshot, codec, system, name, names, store);
+    }
+    NodeConfig config = NodeConfig.of(system, name, topology).growing();
     Map<String, List<InetSocketAddress>> others = new TreeMap<>(peers);
     others.put(name, rivals);
     PeerAddresses transport = new PeerAddresses(network, others, PeerAddresses::resolve);
@@ -108,15 +110,5 @@ record NodeStart<S, M, A extends Application<S, M>>(
               .formatted(name, rival.getHostString(), rival.getPort()));
     }
     return rivals;
-  }
-
-  /** Fills a new store from the snapshot, if there is one. Returns the system's full name. */
-  private String fillIfNew(Store store, SortedSet<String> names)
-      throws IOException, Store.StoreException {
-    if (snapshot == null) {
-      return Origin.resume(store, system);
-    }
-    StoredProcess.reserve(store); // Reading the file may fail, or be interrupted.
-    return Origin.read(snapshot, codec, system, name, names).applyOnce(store);
   }
 }

@@ -6,8 +6,8 @@ public final class RefusedException extends RuntimeException {
   /** Why a request was refused. */
   public enum Reason {
     /**
-     * Too many calls are waiting, a restore or too many snapshots are running, or a channel is
-     * blocked or holds too much for a snapshot.
+     * Too many calls are waiting, a restore or too many snapshots are running, the nodes don't all
+     * have the same peers, or a channel is blocked or holds too much for a snapshot.
      */
     BUSY,
     /**

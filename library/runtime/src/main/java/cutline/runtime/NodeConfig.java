@@ -16,6 +16,8 @@ import java.util.function.Supplier;
  * @param messageDelay returns how long to hold back the next message, in nanoseconds
  * @param largestDelay returns an upper limit for the delays of the next message and of all messages
  *     in flight
+ * @param mayGrow whether a later start may add processes. That needs a FIFO channel from every
+ *     process to every other
  */
 public record NodeConfig(
     String system,
@@ -26,7 +28,8 @@ public record NodeConfig(
     LongSupplier messageDelay,
     Supplier<Duration> largestDelay,
     ChannelLimits channels,
-    SnapshotLimits snapshots) {
+    SnapshotLimits snapshots,
+    boolean mayGrow) {
 
   /** This many snapshot ids fit into a frame beside the largest message. */
   private static final int MAX_CARRIED = 128;
@@ -49,7 +52,8 @@ public record NodeConfig(
         messageDelay,
         largestDelay,
         ChannelLimits.DEFAULT,
-        SnapshotLimits.DEFAULT);
+        SnapshotLimits.DEFAULT,
+        false);
   }
 
   /** Returns a configuration with the default limits, secure random numbers, and no delays. */
@@ -61,6 +65,21 @@ public record NodeConfig(
   public static NodeConfig of(String system, String name, Topology topology, LongSupplier random) {
     return new NodeConfig(
         system, name, topology, random, Limits.DEFAULT, () -> 0, () -> Duration.ZERO);
+  }
+
+  /** Returns this configuration for a system that may grow. */
+  public NodeConfig growing() {
+    return new NodeConfig(
+        system,
+        name,
+        topology,
+        random,
+        limits,
+        messageDelay,
+        largestDelay,
+        channels,
+        snapshots,
+        true);
   }
 
   /**

@@ -62,6 +62,9 @@ public interface NodeListener<S, M> {
    */
   default void measuredSelf(long earliestTimer, boolean isCurrent) {}
 
+  /** Called when this process has changed its peers, or finds that another has different ones. */
+  default void membershipChanged(String sentence) {}
+
   /** Called when the handshake with a peer has succeeded. */
   default void connected(String peer) {}
 

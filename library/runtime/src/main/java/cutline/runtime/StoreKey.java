@@ -84,6 +84,8 @@ public enum StoreKey {
     UNDECIDED("undecided"),
     /** The snapshot's tag, once it is COMPLETE. */
     RESULT("result"),
+    /** The processes that had been added to the system at the cut, if any. */
+    ADDED("added"),
     /** The messages in flight. These keys have no name, only the number of a chunk. */
     MESSAGES("");
 

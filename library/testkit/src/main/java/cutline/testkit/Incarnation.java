@@ -20,6 +20,7 @@ import cutline.runtime.Warning;
 import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
+import cutline.runtime.node.StoredProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -73,9 +74,13 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     SplittableRandom ids = world.choices.numbers("ids of " + name);
     try {
       Topology topology = Topology.complete(world.nodes.keySet(), ChannelOrder.FIFO);
+      if (world.origin != null && StoredProcess.systemOf(store).isEmpty()) {
+        Origin.applyOnce(
+            world.origin, world.codec, SYSTEM, name, world.nodes.navigableKeySet(), store);
+      }
       engine =
           new Engine<>(
-              NodeConfig.of(system(), name, topology, ids::nextLong),
+              NodeConfig.of(SYSTEM, name, topology, ids::nextLong).growing(),
               Adapters.toRuntime(tracer, world),
               Adapters.toRuntime(world.codec),
               store,
@@ -98,15 +103,6 @@ final class Incarnation<S, M, A extends Application<S, M>> {
 
   private Map<String, @Nullable Object> keyedChanges() {
     return engine.keyedChanges();
-  }
-
-  private String system() throws IOException, Store.StoreException {
-    String resumed = Origin.resume(store, SYSTEM);
-    if (world.origin == null || !resumed.equals(SYSTEM)) {
-      return resumed;
-    }
-    return Origin.read(world.origin, world.codec, SYSTEM, name, world.nodes.navigableKeySet())
-        .applyOnce(store);
   }
 
   boolean isRunning() {

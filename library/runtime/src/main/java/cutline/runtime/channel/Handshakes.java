@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 public final class Handshakes implements Opening {
 
   private final NodeContext<?, ?> context;
+  private final LocalProcess local;
   private final PeerSet peers;
   private final Starts starts;
   private final Trust trust;
@@ -59,12 +60,14 @@ public final class Handshakes implements Opening {
 
   public Handshakes(
       NodeContext<?, ?> context,
+      LocalProcess local,
       PeerSet peers,
       Starts starts,
       Trust trust,
       Hellos hellos,
       Hellos.Restores restores) {
     this.context = context;
+    this.local = local;
     this.peers = peers;
     this.starts = starts;
     this.trust = trust;
@@ -82,7 +85,14 @@ public final class Handshakes implements Opening {
   }
 
   private long dialAt(Peer peer) {
-    return trust.standing().mayConnect() ? peer.link().dialAt() : Long.MAX_VALUE;
+    return trust.standing().mayConnect() && !mustWait(peer) ? peer.link().dialAt() : Long.MAX_VALUE;
+  }
+
+  /**
+   * A restore that began without a newcomer would reset this end of their channels, but not its.
+   */
+  private boolean mustWait(Peer peer) {
+    return peer.isNewcomer() && peers.restoring() != null;
   }
 
   /** Gives up on overdue handshakes, and dials the peers for which that is due. */
@@ -139,6 +149,8 @@ public final class Handshakes implements Opening {
       context.afterCommit(() -> context.listener().connected(peer.name()));
     }
     peer.link().establish(offer);
+    local.connected();
+    peers.heardOfProcesses(peer, offer.hello());
     peer.resumeWith(
         new Incarnation(offer.hello().getIncarnation(), offer.hello().getNonce()), offer.heard());
     restores.connected(peer, offer.hello());
@@ -161,6 +173,7 @@ public final class Handshakes implements Opening {
 
   @Override
   public void greeted(Session session, Hello hello, long now) {
+    hellos.acceptInvitation(hello);
     if (session.dialled() != null && !awaitsGreeting(session)) {
       // The connection was made in an earlier epoch, or the peer has taken too long to say hello.
       session.close();
@@ -193,6 +206,9 @@ public final class Handshakes implements Opening {
         trust.objected(peer, reason, now);
         hellos.refuse(session, Hellos.refusal(Refusal.Code.LOG_MISMATCH, reason));
       }
+      case HelloVerdict.Welcome unused when mustWait(peer) ->
+          hellos.refuse(
+              session, Hellos.refusal(Refusal.Code.NOT_READY, "a restore is in progress"));
       case HelloVerdict.Welcome(SequenceSet heard) -> {
         peer.link().offer(new Link.Offer(session, hello, heard));
         trust.vouched(peer, hello, now);

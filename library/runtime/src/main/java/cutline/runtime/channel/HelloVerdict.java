@@ -7,7 +7,9 @@ import cutline.runtime.wire.Refusal;
 /** The result of comparing a peer's hello with this process's store. */
 sealed interface HelloVerdict {
 
-  /** One of the two processes is about to follow the other into a new epoch. */
+  /**
+   * One of the two processes is about to follow the other into its epoch, or to join its system.
+   */
   record OtherEpoch() implements HelloVerdict {}
 
   /** The peer's own store isn't the newest, or its hello is invalid. */

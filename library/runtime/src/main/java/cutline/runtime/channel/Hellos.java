@@ -2,6 +2,7 @@ package cutline.runtime.channel;
 
 import cutline.runtime.DialFailure;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.SystemName;
 import cutline.runtime.Untrusted;
 import cutline.runtime.Warning;
 import cutline.runtime.wire.CompleteSnapshot;
@@ -55,7 +56,7 @@ public final class Hellos {
   Hello.Builder to(String name) {
     Hello.Builder hello =
         Hello.newBuilder()
-            .setSystem(context.config().system())
+            .setSystem(local.system())
             .setFrom(context.name())
             .setTo(name)
             .setIncarnation(starts.current().counter())
@@ -64,6 +65,8 @@ public final class Hellos {
             .setEpochAttempt(local.epochAttempt())
             .setOutdated(peers.outdatedReason() != null)
             .setClaimed(context.store().isRemote() && context.store().isInPlace())
+            .setBlank(local.isBlank())
+            .addAllProcesses(context.config().mayGrow() ? context.topology().names() : List.of())
             .addAllComplete(restores.completeSnapshots());
     Peer peer = peerNamed(name);
     if (peer == null) {
@@ -71,6 +74,7 @@ public final class Hellos {
     }
     Incarnation known = peer.incarnation();
     return hello
+        .setInvites(peer.isNewcomer())
         .setReceived(peer.received().upTo())
         .setReceivedAbove(peer.received().above())
         .setReceivedDigest(peer.receivedDigest())
@@ -97,16 +101,54 @@ public final class Hellos {
     context.afterCommit(session::close);
   }
 
+  /**
+   * Lets a blank process join the system of a peer that has added it. Call this before anything
+   * else looks at the hello. A founder is never invited, so it can't get in on a store that is
+   * empty by mistake.
+   */
+  void acceptInvitation(Hello hello) {
+    boolean isInvited =
+        local.isBlank()
+            && hello.getInvites()
+            && !hello.getOutdated()
+            && hello.getTo().equals(context.name())
+            && peerNamed(hello.getFrom()) != null
+            && SystemName.differOnlyInOrigin(hello.getSystem(), local.system());
+    if (isInvited
+        && (!hello.getSystem().equals(local.system()) || hello.getEpoch() > local.epoch())) {
+      local.join(hello);
+      peers.forEach(peer -> peer.link().abandonHandshake());
+    }
+  }
+
+  /** Returns whether one of the two processes is blank, and may still be invited by somebody. */
+  private boolean isJoining(Hello hello, @Nullable Peer peer) {
+    return hello.getBlank()
+        ? local.isBlank() || peer == null || peer.isNewcomer()
+        : local.isBlank() && hello.getInvites();
+  }
+
   /** Returns the peer that has sent this hello. Refuses anybody else, and returns {@code null}. */
   @Nullable Peer admit(Session session, Hello hello, long now) {
     Peer peer = peerNamed(hello.getFrom());
+    if (isUnlisted(hello)) {
+      String reason =
+          "%1$s is not a peer of %2$s yet: to add it, restart %2$s with the new peers"
+              .formatted(Untrusted.line(hello.getFrom()), context.name());
+      refuseAndWarn(session, hello, refusal(Refusal.Code.NOT_A_PEER, reason));
+      return null;
+    }
     String reason = wrongIdentity(session, hello, peer);
     if (reason == null) {
+      if (peer != null && !peer.isConnected()) {
+        peers.heardOfProcesses(peer, hello);
+      }
       return peer;
     }
     boolean isStray =
-        !hello.getSystem().equals(context.config().system())
-            && hello.getTo().equals(context.name());
+        !hello.getSystem().equals(local.system())
+            && hello.getTo().equals(context.name())
+            && !isJoining(hello, peer);
     if (isStray && peer != null) {
       trust.sawStray(peer, now);
     }
@@ -115,13 +157,25 @@ public final class Hellos {
     return null;
   }
 
+  /** Returns whether a hello comes from a newcomer that this process hasn't added yet. */
+  private boolean isUnlisted(Hello hello) {
+    return hello.getBlank()
+        && context.topology().index(hello.getFrom()) < 0
+        && hello.getTo().equals(context.name())
+        && SystemName.differOnlyInOrigin(hello.getSystem(), local.system());
+  }
+
   private @Nullable String wrongIdentity(Session session, Hello hello, @Nullable Peer peer) {
     NodeConfig config = context.config();
     String from = Untrusted.line(hello.getFrom());
     String dialled = session.dialled();
-    if (!hello.getSystem().equals(config.system())) {
+    boolean isSameSystem =
+        isJoining(hello, peer)
+            ? SystemName.differOnlyInOrigin(hello.getSystem(), local.system())
+            : hello.getSystem().equals(local.system());
+    if (!isSameSystem) {
       return "they belong to different systems (%s belongs to %s, %s belongs to %s)"
-          .formatted(from, Untrusted.line(hello.getSystem()), config.name(), config.system());
+          .formatted(from, Untrusted.line(hello.getSystem()), config.name(), local.system());
     } else if (!hello.getTo().equals(config.name())) {
       return "it is looking for %s, but this is %s"
           .formatted(Untrusted.line(hello.getTo()), config.name());
@@ -139,15 +193,18 @@ public final class Hellos {
 
   /** Compares a peer's hello with this process's store, and learns of a restore from it. */
   HelloVerdict judge(Peer peer, Hello hello) {
+    boolean isSameEpoch =
+        hello.getSystem().equals(local.system()) && hello.getEpoch() == local.epoch();
     HelloVerdict verdict =
-        hello.getEpoch() == local.epoch() && !restores.isDecided()
+        isSameEpoch && !restores.isDecided()
             ? HelloVerdict.on(hello, peer)
             : new HelloVerdict.OtherEpoch();
     if (!(verdict instanceof HelloVerdict.Outdated) && starts.lacks(peer, hello.getKnown())) {
       return new HelloVerdict.Outdated(Starts.objection(peer.name(), context.name()));
     }
     restores.learn(hello);
-    if (hello.getEpoch() > local.epoch() && !restores.isDecided()) {
+    boolean isProvisional = hello.getBlank() || local.isBlank();
+    if (hello.getEpoch() > local.epoch() && !restores.isDecided() && !isProvisional) {
       return new HelloVerdict.Outdated(
           "%s is in epoch %d, but %s is in epoch %d"
               .formatted(peer.name(), hello.getEpoch(), context.name(), local.epoch()));

@@ -228,20 +228,27 @@ public final class Link {
     return old != null;
   }
 
+  /** Closes the connection of an unfinished handshake, whose hellos are no longer true. */
+  void abandonHandshake() {
+    Offer offer = offer();
+    Session unfinished =
+        state instanceof AwaitingHello awaiting
+            ? awaiting.session()
+            : offer == null ? null : offer.session();
+    if (unfinished != null) {
+      unfinished.close();
+      state = dials ? new AwaitingClose() : new Idle(0);
+    }
+  }
+
   /**
-   * Replaces the link of the previous epoch, and closes its unfinished handshake. A process dials
-   * one connection at a time, so this link waits until the earlier link's attempt has ended.
+   * Replaces the link of the previous epoch. A process dials one connection at a time, so this link
+   * waits until the earlier link's attempt has ended.
    */
   void takeOver(Link earlier) {
-    if (earlier.state instanceof AwaitingHello awaiting) {
-      awaiting.session().close();
-    }
-    Offer offer = earlier.offer();
-    if (offer != null) {
-      offer.session().close();
-    }
-    if (dials && !(earlier.state instanceof Idle)) {
-      state = earlier.state instanceof Dialing ? new Dialing() : new AwaitingClose();
+    earlier.abandonHandshake();
+    if (!(earlier.state instanceof Idle)) {
+      state = earlier.state;
     }
   }
 }

@@ -2,17 +2,15 @@ package cutline.runtime.channel;
 
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
-import cutline.core.Topology;
 import cutline.runtime.ChannelOrderException;
 import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.OtherProcessException;
 import cutline.runtime.Store;
 import cutline.runtime.StoreKey;
+import cutline.runtime.SystemName;
 import cutline.runtime.saved.SavedProcess;
-import cutline.runtime.saved.SavedTopology;
-import java.util.ArrayList;
-import java.util.List;
+import cutline.runtime.wire.Hello;
 import org.jspecify.annotations.Nullable;
 
 /** This process's durable identity: its system, name, topology, incarnation and epoch. */
@@ -24,46 +22,44 @@ public final class LocalProcess {
   private final NodeContext<?, ?> context;
   private final BufferedStore store;
 
+  private final Membership membership;
+
+  /** What the store says, except that the incarnation is the previous one. */
   private SavedProcess before = SavedProcess.getDefaultInstance();
 
   private @Nullable SnapshotId restored;
 
-  private LocalProcess(NodeContext<?, ?> context) {
+  /** Checks that the store belongs to the configured process, and begins a new incarnation. */
+  public LocalProcess(NodeContext<?, ?> context) throws Store.StoreException {
     this.context = context;
     this.store = context.store();
-  }
-
-  /** Checks that the store belongs to the configured process, and begins a new incarnation. */
-  public static LocalProcess load(NodeContext<?, ?> context) throws Store.StoreException {
-    LocalProcess local = new LocalProcess(context);
-    BufferedStore store = context.store();
-    store.read(StoreKey.PROCESS.key(), SavedProcess.parser(), (key, saved) -> local.resume(saved));
-    if (local.isResumed()) {
-      local.requireSameProcess();
+    store.read(StoreKey.PROCESS.key(), SavedProcess.parser(), (key, saved) -> resume(saved));
+    if (isResumed()) {
+      requireSameProcess();
     } else if (store.contains(StoreKey.UNFINISHED.key())) {
       throw new Store.StoreException(
           "its start from a saved snapshot didn't finish: start it with startFrom again, or on a new store");
+    } else {
+      before = before.toBuilder().setSystem(context.config().system()).setBlank(true).build();
     }
-    List<SavedTopology> topology = new ArrayList<>();
-    store.read(
-        StoreKey.TOPOLOGY.key(), SavedTopology.parser(), (key, saved) -> topology.add(saved));
-    SavedTopology now = topology(context);
-    if (topology.isEmpty()) {
-      store.put(StoreKey.TOPOLOGY.key(), now);
-    } else if (!topology.getFirst().equals(now)) {
-      throw otherTopology(topology.getFirst(), context.topology());
+    membership = new Membership(context, isBlank());
+    if (!context.config().mayGrow() || context.topology().size() == 1) {
+      before = before.toBuilder().clearBlank().build();
     }
-    return local;
   }
 
   private void resume(SavedProcess saved) throws MalformedException {
     before = saved;
-    restored = saved.getEpoch() == 0 ? null : WireMessages.id(saved.getRestored());
+    restored = saved.hasRestored() ? WireMessages.id(saved.getRestored()) : null;
   }
 
   private void requireSameProcess() throws Store.StoreException {
     NodeConfig config = context.config();
-    if (!before.getSystem().equals(config.system()) || !before.getName().equals(config.name())) {
+    boolean isSameSystem =
+        config.mayGrow()
+            ? SystemName.differOnlyInOrigin(system(), config.system())
+            : system().equals(config.system());
+    if (!isSameSystem || !before.getName().equals(config.name())) {
       throw new OtherProcessException(
           "it contains the state of %s in the system %s, but this is %s in the system %s"
               .formatted(before.getName(), before.getSystem(), config.name(), config.system()));
@@ -74,27 +70,39 @@ public final class LocalProcess {
     }
   }
 
-  private static Store.StoreException otherTopology(SavedTopology saved, Topology now) {
-    return new Store.StoreException(
-        ("it was created for a different topology, with the processes %s and with channels to %s"
-                + " and from %s; the processes are now %s")
-            .formatted(
-                String.join(", ", saved.getProcessesList()),
-                String.join(", ", saved.getToList()),
-                String.join(", ", saved.getFromList()),
-                String.join(", ", now.names())));
+  public Membership membership() {
+    return membership;
   }
 
-  private static SavedTopology topology(NodeContext<?, ?> context) {
-    Topology topology = context.topology();
-    SavedTopology.Builder saved = SavedTopology.newBuilder().addAllProcesses(topology.names());
-    for (int to : topology.outgoing(context.self())) {
-      saved.addTo(topology.name(to));
+  /**
+   * Returns whether this process began with no state of its own, and has never been connected to a
+   * peer. Such a process may still correct its peers, and {@link #join} a running system.
+   */
+  boolean isBlank() {
+    return before.getBlank();
+  }
+
+  /** Takes over the system's full name and its epoch from a peer that has added this process. */
+  void join(Hello invitation) {
+    before =
+        before.toBuilder()
+            .setSystem(invitation.getSystem())
+            .setEpoch(invitation.getEpoch())
+            .setEpochAttempt(invitation.getEpochAttempt())
+            .build();
+    save(lastSnapshot());
+  }
+
+  void connected() {
+    if (isBlank()) {
+      before = before.toBuilder().clearBlank().build();
+      save(lastSnapshot());
     }
-    for (int from : topology.incoming(context.self())) {
-      saved.addFrom(topology.name(from));
-    }
-    return saved.build();
+  }
+
+  /** Returns the system's full name; see {@link SystemName}. */
+  String system() {
+    return before.getSystem();
   }
 
   /** Makes this incarnation later than any that the store has lost, but a peer may remember. */
@@ -103,12 +111,11 @@ public final class LocalProcess {
   }
 
   public void save(long lastSnapshot) {
+    before = before.toBuilder().setLastSnapshot(lastSnapshot).build();
     store.put(
         StoreKey.PROCESS.key(),
         before.toBuilder()
             .setIncarnation(incarnation())
-            .setLastSnapshot(lastSnapshot)
-            .setSystem(context.config().system())
             .setName(context.name())
             .setNonFifo(context.topology().order() == ChannelOrder.NON_FIFO)
             .build());

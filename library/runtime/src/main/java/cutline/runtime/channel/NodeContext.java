@@ -38,6 +38,10 @@ public record NodeContext<S, M>(
     afterCommit.add(action);
   }
 
+  void reportMembership(String sentence) {
+    afterCommit.add(() -> listener.membershipChanged(sentence));
+  }
+
   public void warn(Warning warning) {
     afterCommit.add(() -> listener.warning(warning));
   }

@@ -84,6 +84,10 @@ public final class Peer {
   private final BackPressure pressure;
   private final Link link;
   private final boolean comesInOrder;
+  private final boolean isAdded;
+
+  /** The system's processes according to the peer's last hello; empty if it hasn't said. */
+  private List<String> processes = List.of();
 
   private SequenceSet received = new SequenceSet(0);
   private long receivedDigest;
@@ -114,7 +118,8 @@ public final class Peer {
 
   private final List<byte[]> signals = new ArrayList<>();
 
-  Peer(Topology topology, int self, int index, ChannelLimits limits) {
+  Peer(Topology topology, int self, int index, ChannelLimits limits, boolean isAdded) {
+    this.isAdded = isAdded;
     this.index = index;
     this.name = topology.name(index);
     this.outbox = new Outbox(name, order(topology, self, index), limits);
@@ -438,6 +443,26 @@ public final class Peer {
 
   public @Nullable Incarnation incarnation() {
     return incarnation;
+  }
+
+  /** Returns whether the peer was added to the running system, and has never been connected. */
+  public boolean isNewcomer() {
+    return isAdded && incarnation == null;
+  }
+
+  List<String> processes() {
+    return processes;
+  }
+
+  void setProcesses(List<String> names) {
+    processes = names;
+  }
+
+  /** A newcomer has missed all snapshots so far, and would find the next one's number too high. */
+  public void missesEarlierDecisions(long lastSnapshot) {
+    if (isNewcomer() && outbox.last() == 0) {
+      missesDecision(lastSnapshot);
+    }
   }
 
   /** Returns whether this hello comes from another process than the one that was last connected. */

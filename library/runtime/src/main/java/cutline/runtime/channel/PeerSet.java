@@ -6,9 +6,17 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.Store;
+import cutline.runtime.Untrusted;
+import cutline.runtime.wire.Hello;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** All other processes in the system, sorted by name. */
@@ -24,11 +32,16 @@ public final class PeerSet implements Iterable<Peer> {
    */
   private @Nullable SnapshotId restoring;
 
-  public PeerSet(NodeContext<?, ?> context) {
+  private @Nullable String disagreement;
+
+  public PeerSet(NodeContext<?, ?> context, Membership membership) {
     this.context = context;
     for (int index = 0; index < context.topology().size(); index++) {
       if (index != context.self()) {
-        peers.add(new Peer(context.topology(), context.self(), index, context.config().channels()));
+        boolean isAdded = membership.added().contains(context.topology().name(index));
+        peers.add(
+            new Peer(
+                context.topology(), context.self(), index, context.config().channels(), isAdded));
       }
     }
   }
@@ -98,6 +111,50 @@ public final class PeerSet implements Iterable<Peer> {
       owesAcknowledgement |= peer.isConnected() && peer.isOwedAcknowledgement();
     }
     return owesAcknowledgement && nextAction() > now;
+  }
+
+  /** Notes which processes a peer has listed in its hello. */
+  void heardOfProcesses(Peer peer, Hello hello) {
+    if (!peer.processes().equals(hello.getProcessesList())) {
+      peer.setProcesses(hello.getProcessesList());
+      String before = disagreement;
+      disagreement = compareProcesses();
+      if (!Objects.equals(before, disagreement)) {
+        context.reportMembership(
+            Objects.requireNonNullElse(
+                disagreement, context.name() + " no longer knows of a node with different peers"));
+      }
+    }
+  }
+
+  private @Nullable String compareProcesses() {
+    SortedMap<String, List<String>> lists = new TreeMap<>();
+    peers.forEach(peer -> lists.put(peer.name(), peer.processes()));
+    lists.put(context.name(), context.topology().names());
+    lists.values().removeIf(List::isEmpty);
+    SortedSet<String> all = new TreeSet<>();
+    lists.values().forEach(all::addAll);
+    String gaps =
+        lists.entrySet().stream()
+            .filter(list -> !list.getValue().containsAll(all))
+            .map(list ->
+                list.getKey()
+                    + " lacks "
+                    + String.join(" and ", Membership.without(all, list.getValue())))
+            .collect(Collectors.joining(", "));
+    return gaps.isEmpty()
+        ? null
+        : Untrusted.line(
+            "no snapshot or restore is possible until all nodes have the same peers: " + gaps);
+  }
+
+  /**
+   * Returns which processes lack which others, in a sentence; {@code null} if all have the same
+   * peers, as far as this process knows. This only makes a snapshot or a restore fail early: see
+   * {@link Membership} for what keeps them exact.
+   */
+  public @Nullable String disagreement() {
+    return disagreement;
   }
 
   public @Nullable String outdatedReason() {

@@ -108,6 +108,7 @@ public final class Questions implements Opening {
 
   @Override
   public void greeted(Session session, Hello hello, long now) {
+    hellos.acceptInvitation(hello);
     if (session.dialled() == null) {
       answer(session, hello, now);
       return;
@@ -118,13 +119,15 @@ public final class Questions implements Opening {
     }
     Witness witness = trust.witness(peer.name());
     if (hellos.admit(session, hello, now) == null) {
-      witness.heard(Answer.REFUSED, "another process has its address", now);
+      trust.turnedAway(peer, "another process has its address", now);
       return;
     }
     switch (hellos.judge(peer, hello)) {
       case HelloVerdict.Outdated(String reason) -> trust.objected(peer, reason, now);
       case HelloVerdict unused when hello.getOccupied() -> witness.heard(Answer.OCCUPIED, "", now);
-      case HelloVerdict.OtherEpoch() -> witness.heard(Answer.ABSENT, "in another epoch", now);
+      case HelloVerdict.OtherEpoch() ->
+          witness.heard(
+              Answer.ABSENT, hello.getBlank() ? "hasn't joined yet" : "in another epoch", now);
       case HelloVerdict.Refused unused -> witness.heard(Answer.ABSENT, "outdated itself", now);
       case HelloVerdict.Welcome unused -> trust.vouched(peer, hello, now);
     }

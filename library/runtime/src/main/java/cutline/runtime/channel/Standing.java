@@ -40,6 +40,8 @@ public record Standing(State state, List<String> awaited, String reason) {
     ABSENT,
     /** The peer is running, so it may be a witness, but it has told nothing. */
     REFUSED,
+    /** The peer hasn't added this process yet, or has added one that this process lacks. */
+    OTHER_PEERS,
     /** The peer is connected to another process with this process's name. */
     OCCUPIED,
     OBJECTED,
@@ -50,7 +52,8 @@ public record Standing(State state, List<String> awaited, String reason) {
    * What this process knows about one peer.
    *
    * @param remark the details of the answer, in a few words
-   * @param hasMet whether the two have been connected since this process started
+   * @param hasMet whether the two have been connected since this process started. A newcomer counts
+   *     as met, because it remembers no other store, and connects only at the end of a rollout
    * @param hasStray whether a process of another system is running under the peer's name
    */
   record Evidence(String peer, Answer answer, String remark, boolean hasMet, boolean hasStray) {}
@@ -82,6 +85,7 @@ public record Standing(State state, List<String> awaited, String reason) {
       case OCCUPIED -> "connected to another process with this name: stop one of the two";
       case NONE -> wasVouchedFor ? null : "no answer yet";
       case REFUSED -> wasVouchedFor ? null : peer.remark + "; stop it if that lasts";
+      case OTHER_PEERS -> wasVouchedFor ? null : peer.remark;
       case ABSENT -> wasVouchedFor || isInPlace ? null : peer.remark;
       case VOUCHED, OBJECTED -> null;
     };

@@ -5,6 +5,7 @@ import cutline.runtime.StoreKey;
 import cutline.runtime.saved.SavedStart;
 import cutline.runtime.saved.SavedStarts;
 import cutline.runtime.wire.KnownStart;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -21,12 +22,14 @@ public final class Starts {
 
   private static final String MISSING = " that isn't in this store";
 
+  private static final Incarnation NONE = new Incarnation(0, 0);
+
   private final BufferedStore store;
   private final Incarnation current;
   private final Map<String, Incarnation> lastMet = new TreeMap<>();
 
   /** Loads the records. They must be committed together with {@link LocalProcess#save}. */
-  public Starts(BufferedStore store, Incarnation current, PeerSet peers)
+  public Starts(BufferedStore store, Incarnation current, PeerSet peers, List<String> justAdded)
       throws Store.StoreException {
     this.store = store;
     this.current = current;
@@ -38,12 +41,25 @@ public final class Starts {
         (key, saved) -> {
           if (saved.getIncarnation() == current.counter() - 1) {
             for (SavedStart start : saved.getStartsList()) {
-              lastMet.put(
+              lastMet.replace(
                   start.getPeer(), new Incarnation(start.getIncarnation(), start.getNonce()));
             }
           }
         });
+    justAdded.forEach(peer -> lastMet.put(peer, NONE));
     save();
+  }
+
+  /**
+   * Returns whether a peer may remember a start on this store. It can even if this process doesn't
+   * remember the peer, because the two commit at different moments of a handshake.
+   */
+  static boolean mayHaveMet(BufferedStore store, String peer) throws Store.StoreException {
+    SavedStarts.Builder all = SavedStarts.newBuilder();
+    store.read(StoreKey.STARTS.key(), SavedStarts.parser(), (key, saved) -> all.mergeFrom(saved));
+    return all.getStartsList().stream()
+        .noneMatch(
+            start -> start.getPeer().equals(peer) && start.getIncarnation() == NONE.counter());
   }
 
   Incarnation current() {

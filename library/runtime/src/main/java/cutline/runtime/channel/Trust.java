@@ -79,7 +79,7 @@ public final class Trust {
     List<Evidence> evidence = new ArrayList<>();
     for (Witness witness : witnesses.values()) {
       if (!isRival(witness)) {
-        evidence.add(witness.evidence(peers.get(witness.name()).outdatedReason()));
+        evidence.add(witness.evidence(peers.get(witness.name())));
       } else if (witness.answer() != Answer.ABSENT) {
         String cause = "already running with another store";
         evidence.add(new Evidence(witness.name(), Answer.REFUSED, cause, true, false));
@@ -117,8 +117,27 @@ public final class Trust {
     if (hello.hasKnown() && (!hello.getOutdated() || hello.getKnown().getIncarnation() > 0)) {
       peers.setOutdatedReason(peer, null);
     }
-    witness(peer.name())
-        .heard(hello.getOutdated() ? Answer.ABSENT : Answer.VOUCHED, "outdated itself", now);
+    Witness witness = witness(peer.name());
+    List<String> unknown = Membership.without(hello.getProcessesList(), context.topology().names());
+    if (hello.getOutdated()) {
+      witness.heard(Answer.ABSENT, "outdated itself", now);
+    } else if (!isInPlace && !unknown.isEmpty()) {
+      // A process that this one doesn't ask may be the only witness against its store.
+      String remark =
+          "has %s among its peers: give all nodes the same peers"
+              .formatted(Untrusted.line(String.join(", ", unknown)));
+      witness.heard(Answer.OTHER_PEERS, remark, now);
+    } else {
+      witness.heard(Answer.VOUCHED, "", now);
+    }
+  }
+
+  /**
+   * Takes note that the process at a peer's address isn't the expected one, or doesn't expect this
+   * one. A newcomer like that is no witness, so a mistake in its settings holds up nobody else.
+   */
+  void turnedAway(Peer peer, String reason, long now) {
+    witness(peer.name()).heard(peer.isNewcomer() ? Answer.ABSENT : Answer.REFUSED, reason, now);
   }
 
   void refused(Peer peer, Refusal refusal, long now) {
@@ -127,6 +146,9 @@ public final class Trust {
     switch (refusal.getCode()) {
       case FENCED, OUTDATED -> objected(peer, reason, now);
       case CONNECTED -> witness.heard(Answer.OCCUPIED, reason, now);
+      case NOT_A_PEER ->
+          witness.heard(Answer.OTHER_PEERS, "not restarted with the new peers yet", now);
+      case WRONG_IDENTITY -> turnedAway(peer, reason, now);
       default -> witness.heard(Answer.REFUSED, reason, now);
     }
     if (refusal.getOtherSystem()) {

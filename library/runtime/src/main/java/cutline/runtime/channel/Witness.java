@@ -44,10 +44,12 @@ final class Witness {
     this.lastContact = now;
   }
 
-  Evidence evidence(@Nullable String objection) {
+  Evidence evidence(Peer peer) {
+    String objection = peer.outdatedReason();
+    boolean countsAsMet = hasMet || peer.isNewcomer();
     return objection == null
-        ? new Evidence(name, answer, remark, hasMet, hasStray)
-        : new Evidence(name, Answer.OBJECTED, objection, hasMet, hasStray);
+        ? new Evidence(name, answer, remark, countsAsMet, hasStray)
+        : new Evidence(name, Answer.OBJECTED, objection, countsAsMet, hasStray);
   }
 
   String name() {

@@ -66,12 +66,12 @@ record Components<S, M>(
   static <S, M> Components<S, M> load(
       NodeContext<S, M> context, long nonce, @Nullable Components<S, M> earlier, long now)
       throws Store.StoreException {
-    LocalProcess local = LocalProcess.load(context);
+    LocalProcess local = new LocalProcess(context);
     boolean acceptsLoss = earlier == null && local.isResumed() && context.store().hasAcceptedLoss();
     if (acceptsLoss) {
       local.skipLostStarts();
     }
-    PeerSet peers = new PeerSet(context);
+    PeerSet peers = new PeerSet(context, local.membership());
     CommittedEventReporter<S, M> events = new CommittedEventReporter<>(context, local);
     // The entries may fill most of the heap, so a restore changes them in place.
     KeyedState keyed = earlier == null ? loadKeyedState(context) : earlier.keyed;
@@ -100,7 +100,12 @@ record Components<S, M>(
     timers.load();
     initiator.load(now);
     local.save(local.lastSnapshot());
-    Starts starts = new Starts(context.store(), new Incarnation(local.incarnation(), nonce), peers);
+    Starts starts =
+        new Starts(
+            context.store(),
+            new Incarnation(local.incarnation(), nonce),
+            peers,
+            local.membership().justAdded());
     Trust trust = new Trust(context, peers, earlier == null ? null : earlier.trust, now);
     Hellos hellos = new Hellos(context, local, peers, starts, trust, restores);
     return new Components<>(
@@ -117,7 +122,7 @@ record Components<S, M>(
         fetcher,
         trust,
         new Questions(peers, hellos, trust, restores),
-        new Handshakes(context, peers, starts, trust, hellos, restores),
+        new Handshakes(context, local, peers, starts, trust, hellos, restores),
         timers);
   }
 
@@ -157,6 +162,8 @@ record Components<S, M>(
     // Only an observed process can't put this off. That is a bank's, whose deliveries send nothing.
     undelivered.replay(() -> !trust.standing().mayConnect() || clock.isOutOfTime());
     events.reportStart();
+    local.membership().reportChange();
+    initiator.endSnapshotsOfOtherProcesses(now);
     snapshots.abandonIfLarge();
     initiator.abortIfLarge(now);
   }

@@ -25,7 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Information about a process, read from its store while no {@link Engine} is using the store. The
@@ -127,6 +129,20 @@ public record StoredProcess(
         : Optional.empty();
   }
 
+  /** Returns the processes that a store was created with; empty if no process has run on it. */
+  public static SortedSet<String> founders(Store store) throws Store.StoreException {
+    SortedSet<String> founders = new TreeSet<>();
+    new BufferedStore(store)
+        .read(
+            StoreKey.TOPOLOGY.key(),
+            SavedTopology.parser(),
+            (key, saved) -> {
+              founders.addAll(saved.getProcessesList());
+              saved.getAddedList().forEach(founders::remove);
+            });
+    return founders;
+  }
+
   /** If the store is new, keeps any process from using it until {@link #create} has filled it. */
   public static void reserve(Store store) throws Store.StoreException {
     BufferedStore buffered = new BufferedStore(store);
@@ -159,6 +175,7 @@ public record StoredProcess(
             .setSystem(system)
             .setName(part.getProcess())
             .setIncarnation(1)
+            .setBlank(!part.hasLocal() && part.getEntries().isEmpty())
             .setNonFifo(order == ChannelOrder.NON_FIFO)
             .build());
     if (part.hasLocal()) {
@@ -247,7 +264,7 @@ public record StoredProcess(
           switch (PartKey.of(rest)) {
             case STATE -> buffered.put(StoreKey.STATE.key(), value);
             case UNDECIDED -> buffered.delete(key);
-            case RESULT, KEYED -> {}
+            case RESULT, KEYED, ADDED -> {}
             case MESSAGES -> buffered.put(StoreKey.REPLAY.key(" " + rest), value);
           }
         });

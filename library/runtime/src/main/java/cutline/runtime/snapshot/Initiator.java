@@ -212,6 +212,21 @@ public final class Initiator<S, M> {
         .sum();
   }
 
+  /** No snapshot continues across a change of the peers. Call this before any entry arrives. */
+  public void endSnapshotsOfOtherProcesses(long now) {
+    String reason =
+        "%s was restarted with other peers: its system now consists of %s"
+            .formatted(context.name(), String.join(", ", context.topology().names()));
+    for (SnapshotId id : snapshots.ofOtherProcesses()) {
+      Undecided<S, M> own = undecided.get(id);
+      if (own == null) {
+        snapshots.machine().abandon(id, reason);
+      } else {
+        decide(id, own.assembly().abort(reason), now);
+      }
+    }
+  }
+
   /** See {@link SnapshotParticipant#abandonIfLarge}. */
   public void abortIfLarge(long now) {
     if (reportBytes() > limits.reportBytes() / 8) {
@@ -238,6 +253,10 @@ public final class Initiator<S, M> {
       }
     } catch (MalformedException e) {
       throw new AssertionError("our own report is invalid", e);
+    }
+    String disagreement = peers.disagreement();
+    if (disagreement != null && !undecided.isEmpty()) {
+      abortAll(disagreement, now);
     }
     if (nextAction() <= now) {
       new LinkedHashMap<>(undecided)
@@ -373,6 +392,7 @@ public final class Initiator<S, M> {
   }
 
   public void load(long now) throws Store.StoreException {
+    peers.forEach(peer -> peer.missesEarlierDecisions(local.lastSnapshot()));
     // Sorted by id, not by key, so that the oldest snapshot is forgotten first.
     SortedMap<SnapshotId, SavedInitiation> all = new TreeMap<>();
     store.scan(

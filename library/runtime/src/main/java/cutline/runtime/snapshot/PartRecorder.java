@@ -16,11 +16,13 @@ import cutline.runtime.StoreKey;
 import cutline.runtime.StoreKey.PartKey;
 import cutline.runtime.Untrusted;
 import cutline.runtime.channel.BufferedStore;
+import cutline.runtime.channel.Membership;
 import cutline.runtime.channel.NodeContext;
 import cutline.runtime.keyed.Cuts;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
 import cutline.runtime.saved.SavedResult;
+import cutline.runtime.saved.SavedTopology;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.Report;
 import java.util.ArrayList;
@@ -45,6 +47,9 @@ public final class PartRecorder<S, M> {
   private final NodeContext<S, M> context;
   private final SnapshotLimits limits;
   private final BufferedStore store;
+
+  /** See {@link Membership#added}. */
+  private final List<String> added;
 
   /**
    * All stored parts, in the order in which {@link #dropOld} drops them. When a snapshot fails, its
@@ -85,6 +90,9 @@ public final class PartRecorder<S, M> {
      */
     boolean hasUnreadable;
 
+    /** Whether the system consisted of other processes at the cut. */
+    boolean isOfOtherProcesses;
+
     Part(LocalSnapshot<S, M> local) {
       this.local = local;
       local.channels().keySet().forEach(from -> channel(from).setFrom(from));
@@ -115,7 +123,8 @@ public final class PartRecorder<S, M> {
     }
   }
 
-  PartRecorder(NodeContext<S, M> context) {
+  PartRecorder(NodeContext<S, M> context, List<String> added) {
+    this.added = added;
     this.context = context;
     this.limits = context.config().snapshots();
     this.store = context.store();
@@ -128,6 +137,9 @@ public final class PartRecorder<S, M> {
     Part<S, M> part = part(id, context.codec().skipsRoundTripCheck() ? state : copy(encoded));
     part.encodedState = encoded.clone();
     parts.put(id, part);
+    if (!added.isEmpty()) {
+      store.put(PartKey.ADDED.key(id), SavedTopology.newBuilder().addAllAdded(added).build());
+    }
     if (hasEntries) {
       part.hasEntries = true;
       store.put(PartKey.KEYED.key(id), new byte[0]);
@@ -306,10 +318,16 @@ public final class PartRecorder<S, M> {
     pinned = id;
   }
 
-  /** Returns whether this process's part of a snapshot is finished, still stored and decodable. */
+  /**
+   * Returns whether this process's part of a snapshot is finished, still stored and decodable, and
+   * has the present channels.
+   */
   boolean isReadable(SnapshotId id) {
     Part<S, M> part = parts.get(id);
-    return part != null && part.state.isFinished() && !part.hasUnreadable;
+    return part != null
+        && part.state.isFinished()
+        && !part.hasUnreadable
+        && !part.isOfOtherProcesses;
   }
 
   /** Says why a part is not {@linkplain #isReadable readable}. */
@@ -317,6 +335,10 @@ public final class PartRecorder<S, M> {
     if (!has(id)) {
       return "%s doesn't have snapshot %s; it keeps the last %d complete ones of each initiator"
           .formatted(context.name(), id, limits.kept());
+    }
+    if (Objects.requireNonNull(parts.get(id)).isOfOtherProcesses) {
+      return "snapshot %s was taken before the system of %s consisted of %s: take a new one"
+          .formatted(id, context.name(), String.join(", ", context.topology().names()));
     }
     return "%s %s its part of snapshot %s"
         .formatted(context.name(), isFinished(id) ? "can't decode" : "has not finished", id);
@@ -374,6 +396,7 @@ public final class PartRecorder<S, M> {
     store.scan(PartKey.STATE.key(id), (key, value) -> state.add(value));
     Part<S, M> part = stored(id, state.getFirst());
     part.state = PartState.FINISHED;
+    part.isOfOtherProcesses = !added.isEmpty();
     String prefix = PartKey.prefix(id);
     store.scan(
         prefix,
@@ -381,6 +404,9 @@ public final class PartRecorder<S, M> {
           switch (PartKey.of(key.substring(prefix.length()))) {
             case STATE, UNDECIDED -> {}
             case KEYED -> part.hasEntries = true;
+            case ADDED ->
+                part.isOfOtherProcesses =
+                    !Untrusted.parse(SavedTopology.parser(), value).getAddedList().equals(added);
             case RESULT -> {
               part.state = part.state.completed();
               part.tag = Untrusted.parse(SavedResult.parser(), value).getTag();

@@ -275,6 +275,10 @@ public final class RestoreProtocol implements Hellos.Restores {
       }
       throw new EngineRefusedException(Kind.BUSY, PeerSet.inProgress(running.snapshot()));
     }
+    String disagreement = peers.disagreement();
+    if (disagreement != null) {
+      throw new EngineRefusedException(Kind.BUSY, disagreement);
+    }
     if (snapshots.isUndecided(snapshot)) {
       become(new State.Wanted(request, snapshot, tag, timeout, deadline));
       return;

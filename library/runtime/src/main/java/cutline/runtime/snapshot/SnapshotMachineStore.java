@@ -14,6 +14,7 @@ import cutline.runtime.saved.SavedDecisions;
 import cutline.runtime.saved.SavedPeer;
 import cutline.runtime.saved.SavedRecording;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,10 +27,15 @@ public final class SnapshotMachineStore {
 
   private final BufferedStore store;
   private final Topology topology;
+  private final List<String> added;
   private final Set<SnapshotId> changedRecordings = new LinkedHashSet<>();
   private final Set<Integer> changedDecisions = new LinkedHashSet<>();
 
-  SnapshotMachineStore(BufferedStore store, Topology topology) {
+  /** The loaded recordings that were begun with other processes than the present ones. */
+  private final List<SnapshotId> ofOtherProcesses = new ArrayList<>();
+
+  SnapshotMachineStore(BufferedStore store, Topology topology, List<String> added) {
+    this.added = added;
     this.store = store;
     this.topology = topology;
   }
@@ -53,17 +59,43 @@ public final class SnapshotMachineStore {
     store.scan(
         StoreKey.RECORDING.key(),
         SavedRecording.parser(),
-        (key, saved) -> recordings.add(recording(key, saved)));
+        (key, saved) -> {
+          SnapshotId id = SnapshotId.parse(StoreKey.RECORDING.rest(key));
+          if (saved.getAddedList().equals(added)) {
+            recordings.add(recording(id, saved));
+          } else if (topology.index(id.initiator()) < 0) {
+            store.delete(key);
+          } else {
+            ofOtherProcesses.add(id);
+            changedRecordings.add(id);
+            recordings.add(withoutCounts(id, saved));
+          }
+        });
     return new MachineState(lastNumber, counts, decisions, recordings);
   }
 
-  private RecordingState recording(String key, SavedRecording saved) throws MalformedException {
+  /**
+   * The counts of a recording with other processes no longer matter, because it can't continue. It
+   * has all channels closed if only the process's own one was open, and otherwise none.
+   */
+  private RecordingState withoutCounts(SnapshotId id, SavedRecording saved) {
+    boolean isFinished = saved.getAnnouncedList().stream().filter(count -> count < 0).count() <= 1;
+    long[] announced = new long[topology.size()];
+    Arrays.fill(announced, isFinished ? 0 : -1);
+    return new RecordingState(id, announced, new long[topology.size()], 0, saved.getFailed());
+  }
+
+  List<SnapshotId> ofOtherProcesses() {
+    return ofOtherProcesses;
+  }
+
+  private RecordingState recording(SnapshotId id, SavedRecording saved) throws MalformedException {
     if (saved.getAnnouncedCount() != topology.size()
         || saved.getArrivedCount() != topology.size()) {
       throw new MalformedException("a recording for a different number of processes");
     }
     return new RecordingState(
-        SnapshotId.parse(StoreKey.RECORDING.rest(key)),
+        id,
         saved.getAnnouncedList().stream().mapToLong(Long::longValue).toArray(),
         saved.getArrivedList().stream().mapToLong(Long::longValue).toArray(),
         saved.getRecorded(),
@@ -98,7 +130,10 @@ public final class SnapshotMachineStore {
       return;
     }
     SavedRecording.Builder recording =
-        SavedRecording.newBuilder().setRecorded(state.recorded()).setFailed(state.failed());
+        SavedRecording.newBuilder()
+            .setRecorded(state.recorded())
+            .setFailed(state.failed())
+            .addAllAdded(added);
     for (int from = 0; from < topology.size(); from++) {
       recording.addAnnounced(state.announced()[from]).addArrived(state.arrived()[from]);
     }

@@ -89,7 +89,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
       throws Store.StoreException {
     this.context = context;
     this.limits = context.config().snapshots();
-    this.saved = new SnapshotMachineStore(context.store(), context.topology());
+    this.saved =
+        new SnapshotMachineStore(context.store(), context.topology(), local.membership().added());
     this.peers = peers;
     this.events = events;
     this.keyed = keyed;
@@ -102,7 +103,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             context.listener().effects(this),
             saved.load(local.lastSnapshot()));
     this.invoker = invoker;
-    this.recorder = new PartRecorder<>(context);
+    this.recorder = new PartRecorder<>(context, local.membership().added());
     this.undelivered = undelivered;
   }
 
@@ -177,6 +178,9 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   /** Returns why one of this process's channels can't be recorded now; {@code null} if all can. */
   @Nullable String overloadReason() {
+    if (peers.disagreement() != null) {
+      return peers.disagreement();
+    }
     for (Peer peer : peers) {
       String stopReason = stopReason(peer);
       if (!stopReason.isEmpty()) {
@@ -429,7 +433,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   public List<TaggedId> restorable() {
     return recorder.ids().stream()
-        .filter(id -> isComplete(id) && isKept(id) && isReadable(id))
+        .filter(
+            id -> isComplete(id) && isKept(id) && isReadable(id) && peers.disagreement() == null)
         .map(id -> new TaggedId(tag(id), id))
         .toList();
   }
@@ -466,6 +471,11 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
         .forEach(this::expectDecision);
     recorder.load(machine);
     cuts.update(recorder::useOfCut);
+  }
+
+  /** Returns the undecided snapshots that this process had joined before its peers changed. */
+  List<SnapshotId> ofOtherProcesses() {
+    return saved.ofOtherProcesses();
   }
 
   /**

@@ -141,7 +141,8 @@ final class NodeUnderTest {
         () -> 0,
         () -> Duration.ZERO,
         channels,
-        snapshots);
+        snapshots,
+        false);
   }
 
   NodeUnderTest restarted(NodeConfig config) {

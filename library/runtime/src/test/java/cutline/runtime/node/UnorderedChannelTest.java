@@ -381,7 +381,8 @@ class UnorderedChannelTest {
             () -> 0,
             () -> Duration.ZERO,
             new ChannelLimits(9, 1, 1),
-            SnapshotLimits.DEFAULT);
+            SnapshotLimits.DEFAULT,
+            false);
     Purse.Habit answer = (purse, from, _, sender) -> purse.pay(from, 1, 0, sender);
     NodeUnderTest member = new NodeUnderTest(tiny, store(), null, answer).step();
     PlayedPeer.connected(member, "B")
