@@ -37,6 +37,8 @@ public final class Hellos {
   private final Trust trust;
   private final Restores restores;
 
+  private String lastRefused = "";
+
   public Hellos(
       NodeContext<?, ?> context,
       LocalProcess local,
@@ -131,7 +133,9 @@ public final class Hellos {
   /** Returns the peer that has sent this hello. Refuses anybody else, and returns {@code null}. */
   @Nullable Peer admit(Session session, Hello hello, long now) {
     Peer peer = peerNamed(hello.getFrom());
-    if (isUnlisted(hello)) {
+    boolean isUnlisted =
+        context.topology().index(hello.getFrom()) < 0 && hello.getTo().equals(context.name());
+    if (isUnlisted && context.config().mayGrow() && isSameSystem(hello, peer)) {
       String reason =
           "%1$s is not a peer of %2$s yet: to add it, restart %2$s with the new peers"
               .formatted(Untrusted.line(hello.getFrom()), context.name());
@@ -157,23 +161,17 @@ public final class Hellos {
     return null;
   }
 
-  /** Returns whether a hello comes from a newcomer that this process hasn't added yet. */
-  private boolean isUnlisted(Hello hello) {
-    return hello.getBlank()
-        && context.topology().index(hello.getFrom()) < 0
-        && hello.getTo().equals(context.name())
-        && SystemName.differOnlyInOrigin(hello.getSystem(), local.system());
+  private boolean isSameSystem(Hello hello, @Nullable Peer peer) {
+    return isJoining(hello, peer)
+        ? SystemName.differOnlyInOrigin(hello.getSystem(), local.system())
+        : hello.getSystem().equals(local.system());
   }
 
   private @Nullable String wrongIdentity(Session session, Hello hello, @Nullable Peer peer) {
     NodeConfig config = context.config();
     String from = Untrusted.line(hello.getFrom());
     String dialled = session.dialled();
-    boolean isSameSystem =
-        isJoining(hello, peer)
-            ? SystemName.differOnlyInOrigin(hello.getSystem(), local.system())
-            : hello.getSystem().equals(local.system());
-    if (!isSameSystem) {
+    if (!isSameSystem(hello, peer)) {
       return "they belong to different systems (%s belongs to %s, %s belongs to %s)"
           .formatted(from, Untrusted.line(hello.getSystem()), config.name(), local.system());
     } else if (!hello.getTo().equals(config.name())) {
@@ -225,7 +223,10 @@ public final class Hellos {
   void refuseAndWarn(Session session, Hello hello, Refusal.Builder refusal) {
     refuse(session, refusal);
     Peer peer = peerNamed(hello.getFrom());
-    if (peer == null || isNews(peer, refusal)) {
+    boolean isRepeated =
+        refusal.getCode() == Refusal.Code.NOT_A_PEER && hello.getFrom().equals(lastRefused);
+    lastRefused = hello.getFrom();
+    if (peer == null ? !isRepeated : isNews(peer, refusal)) {
       warn(
           refusal.getCode(),
           "%s refused a connection from %s (%s): %s"
@@ -243,7 +244,7 @@ public final class Hellos {
     boolean isNews =
         by == null
             || switch (refusal.getCode()) {
-              case NOT_READY, CONNECTED, OUTDATED, FENCED -> false;
+              case NOT_READY, NOT_A_PEER, CONNECTED, OUTDATED, FENCED -> false;
               default -> isNews(by, refusal);
             };
     if (isNews) {

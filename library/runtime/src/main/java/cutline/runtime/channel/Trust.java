@@ -147,7 +147,10 @@ public final class Trust {
       case FENCED, OUTDATED -> objected(peer, reason, now);
       case CONNECTED -> witness.heard(Answer.OCCUPIED, reason, now);
       case NOT_A_PEER ->
-          witness.heard(Answer.OTHER_PEERS, "not restarted with the new peers yet", now);
+          witness.heard(
+              peer.isNewcomer() ? Answer.ABSENT : Answer.OTHER_PEERS,
+              "doesn't have %s among its peers yet".formatted(context.name()),
+              now);
       case WRONG_IDENTITY -> turnedAway(peer, reason, now);
       default -> witness.heard(Answer.REFUSED, reason, now);
     }

@@ -1,0 +1,103 @@
+package cutline.runtime.node;
+
+import static cutline.runtime.node.Rollout.OLD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.core.SnapshotId;
+import cutline.runtime.Store;
+import org.junit.jupiter.api.Test;
+
+/** Growth lets no wrong store in, and loses no process. The founders are B, D and F. */
+class GrowthMistakesTest {
+
+  private static final String NEW = "BDEF";
+
+  private final Rollout system = new Rollout(1);
+
+  @Test
+  void aFounderThatHasLostItsStoreIsRefusedEvenIfItMeetsTheNewcomerFirst() {
+    FragileStore real = system.found().restoreOnce().roll("EB", NEW).stop(OLD).store("D");
+    system.stores.remove("D");
+    system.roll("DDDDD", NEW).roll("BF", NEW).run(6);
+    assertThat(system.connected("D")).isEmpty();
+    assertThat(system.isUp("D")).isFalse();
+    assertThat(system.tryStart("D", "DE")).contains("knows that this store isn't the newest");
+    system.stores.put("D", real);
+    system.roll("D", NEW).finish(NEW);
+  }
+
+  @Test
+  void aFounderThatHasForgottenItsSnapshotIsRefusedAndCantBeLeftOut() throws Store.StoreException {
+    system.fill("BD").found().roll("EBDF", NEW).run(6);
+    assertThat(system.connected("F")).isEmpty();
+    assertThat(system.isUp("F")).isFalse();
+    assertThat(system.told.warnings).anyMatch(line -> line.contains("different systems"));
+    assertThat(system.tryStart("B", "BD"))
+        .startsWith("F is missing from the peers, but is part of");
+  }
+
+  @Test
+  void aNewcomerThatLosesItsStoreAfterTheRolloutIsRefused() {
+    SnapshotId before = system.found().snapshot("B");
+    system.roll("BDFE", NEW).stop("E").stores.remove("E");
+    assertThat(system.run(1).roll("E", NEW).isUp("E")).isFalse();
+    assertThat(system.isUp("B")).isTrue();
+    assertThat(system.restore("B", before)).endsWith("take a new one");
+    assertThat(system.tryStart("B", OLD))
+        .startsWith("E is missing from the peers, but is part of")
+        .contains("GlobalSnapshot.without");
+  }
+
+  @Test
+  void anOldCopyIsRefusedIfOnlyTheNewcomerKnowsBetter() {
+    FragileStore copy = system.found().roll("EBF", NEW).stop(OLD).store("D").moved();
+    system.roll("D", NEW).pay("D", "E").run(1);
+    assertThat(system.get("E").purse().capture().balance()).isEqualTo(1);
+    system.stop("DE").stores.put("D", copy);
+    system.roll("BF", NEW);
+    assertThat(system.roll("DDD", OLD).isUp("D")).as("without the newcomer as a peer").isFalse();
+    assertThat(system.roll("D", NEW).isUp("D")).as("while the newcomer is down").isFalse();
+    assertThat(system.roll("E", NEW).isUp("D")).isFalse();
+    assertThat(system.told.warnings)
+        .anyMatch(line -> line.startsWith("D was started from an old copy"));
+  }
+
+  @Test
+  void aNameWithWaitingMessagesStaysAndTheRefusedStartChangesNothing() {
+    system.found().roll("D", NEW).pay("D", "E").run(1);
+    int commits = system.store("D").commits();
+    assertThat(system.tryStart("D", "ABDF"))
+        .startsWith("E is missing from the peers, but has messages waiting");
+    assertThat(system.store("D").commits()).isEqualTo(commits);
+    system.roll("DEBF", NEW).finish(NEW);
+  }
+
+  @Test
+  void aNameStaysIfOnlyTheNewcomerHasCompletedTheirHandshake() {
+    system.found().roll(OLD, "ABDF").start("A", "ABDF");
+    while (!system.connected("A").contains("B")) {
+      system.step("B");
+      system.step("D");
+      system.step("F");
+    }
+    assertThat(system.tryStart("B", OLD)).startsWith("A is missing from the peers");
+  }
+
+  @Test
+  void aNewcomerWithWrongPeersHoldsUpNobodyAndCorrectsThem() {
+    system.found().restoreOnce().roll("E", "BDEX");
+    for (String name : Rollout.names(OLD)) {
+      assertThat(system.start(name, NEW).isUp(name)).isTrue();
+    }
+    system.pay("B", "E").run(1).roll("E", NEW).finish(NEW);
+  }
+
+  @Test
+  void aNewcomerWithAnotherSystemsNameNeitherJoinsNorClosesAGate() {
+    system.found().system = "typo";
+    system.roll("E", NEW).system = "bank";
+    system.roll(OLD, NEW).run(6);
+    assertThat(system.connected("E")).isEmpty();
+    assertThat(Rollout.names(OLD)).allMatch(system::isUp);
+  }
+}
