@@ -21,6 +21,7 @@ final class CrashingStore implements Store {
   private static final int NEVER = -2;
   private static final int BEFORE_COMMIT = -1;
 
+  private final TestNode<?, ?, ?> owner;
   private final Store store;
 
   /** How many of this step's actions run before the crash, unless it is one of the constants. */
@@ -30,8 +31,9 @@ final class CrashingStore implements Store {
   private int actions;
   private int actionsDone;
 
-  CrashingStore(Store store) {
-    this.store = store;
+  CrashingStore(TestNode<?, ?, ?> owner) {
+    this.owner = owner;
+    this.store = owner.store;
   }
 
   void beginStep() {
@@ -81,6 +83,16 @@ final class CrashingStore implements Store {
           ", with %d of its afterCommit actions still to run".formatted(actions - actionsDone);
       throw new Crash("after its commit" + (actionsDone == actions ? "" : loss));
     }
+  }
+
+  @Override
+  public boolean isInPlace() {
+    return !owner.hasNewStore;
+  }
+
+  @Override
+  public void recordPlace() {
+    owner.hasNewStore = false;
   }
 
   @Override

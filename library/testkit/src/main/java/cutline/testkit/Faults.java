@@ -196,7 +196,7 @@ final class Faults<S, M> {
     }
   }
 
-  private static void restartIfDown(TestNode<?, ?, ?> node) {
+  static void restartIfDown(TestNode<?, ?, ?> node) {
     if (!node.isRunning()) {
       node.restart();
     }

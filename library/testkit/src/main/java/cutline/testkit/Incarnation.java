@@ -4,6 +4,7 @@ import cutline.api.Application;
 import cutline.api.Context;
 import cutline.api.GlobalSnapshot;
 import cutline.api.OutcomeUnknownException;
+import cutline.api.RefusedException;
 import cutline.api.internal.Adapters;
 import cutline.api.internal.Origin;
 import cutline.api.internal.Snapshots;
@@ -52,6 +53,7 @@ final class Incarnation<S, M, A extends Application<S, M>> {
   private final CrashingStore store;
   private final Engine<S, M> engine;
   private final Snapshots<S, M> snapshots;
+  final Set<String> peers;
   private final Set<String> connected = new TreeSet<>();
 
   /** The snapshots and restores that have been requested, and may not have ended yet. */
@@ -69,12 +71,13 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     this.owner = owner;
     world = owner.world;
     name = owner.name;
-    store = new CrashingStore(owner.store);
+    store = new CrashingStore(owner);
+    peers = new TreeSet<>(owner.others());
     tracer = new Tracer<>(owner, application, store, this::keyedChanges);
     SplittableRandom ids = world.choices.numbers("ids of " + name);
     try {
       Topology topology = Topology.complete(world.nodes.keySet(), ChannelOrder.FIFO);
-      if (world.origin != null && StoredProcess.systemOf(store).isEmpty()) {
+      if (world.origin != null && !owner.hasNewStore && StoredProcess.systemOf(store).isEmpty()) {
         Origin.applyOnce(
             world.origin, world.codec, SYSTEM, name, world.nodes.navigableKeySet(), store);
       }
@@ -92,10 +95,10 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     } catch (Store.StoreException e) {
       throw world.fail("%s can't start: %s".formatted(name, e.getMessage()), e);
     }
-    engine.assumeVouchedFor(); // Otherwise, a restart would have to deliver messages.
-    snapshots =
-        new Snapshots<>(
-            this::start, world.codec, new TreeSet<>(owner.others()), () -> "" + ids.nextLong());
+    if (!owner.hasNewStore) {
+      engine.assumeVouchedFor(); // Otherwise, a restart would have to deliver messages.
+    }
+    snapshots = new Snapshots<>(this::start, world.codec, peers, () -> "" + ids.nextLong());
     engine.onMail(this::wake);
     world.network.join(name, Endpoint.of(engine));
     wake();
@@ -116,9 +119,19 @@ final class Incarnation<S, M, A extends Application<S, M>> {
   /** Returns whether the node has exactly the connections that are possible now. */
   boolean isConnected() {
     return (owner.isPaused() || !engine.hasMail())
-        && owner.others().stream()
+        && peers.stream()
             .filter(peer -> !world.network.isSilent(name, peer))
+            .filter(peer -> !world.network.isWaiting(name) && !world.network.isWaiting(peer))
             .allMatch(peer -> connected.contains(peer) == world.network.canConnect(name, peer));
+  }
+
+  /** Returns {@code false} if this is a newcomer, and a peer is out of reach or doesn't list it. */
+  boolean canMeetPeers() {
+    return !owner.hasNewStore
+        || peers.stream()
+            .allMatch(peer ->
+                world.network.isOpen(name, peer)
+                    && world.node(peer).incarnation().peers.contains(name));
   }
 
   void wake() {
@@ -175,17 +188,30 @@ final class Incarnation<S, M, A extends Application<S, M>> {
 
   /** Runs an action now, and returns its result once that is committed. */
   <T extends @Nullable Object> T request(Function<NodeAccess<S, M>, T> action) {
-    CompletableFuture<T> result = engine.call(action);
+    boolean mustWait = owner.hasNewStore;
+    if (mustWait && world.depth >= TestNode.MAX_WAITING) {
+      throw new RefusedException(RefusedException.Reason.BUSY, "too many calls wait for " + name);
+    }
+    CompletableFuture<T> result = enqueue(action);
     while (!result.isDone()) {
       if (!isRunning) {
         throw outcomeUnknown();
       } else if (owner.isPaused()) {
         owner.awaitResume(); // The action is already in the mailbox, so requests keep their order.
+      } else if (mustWait) {
+        world.runUntil(
+            () -> result.isDone() || !owner.isActive(), Waits.MAX_SETTLING_TIME.toNanos());
       } else {
         step();
       }
     }
     return World.result(result);
+  }
+
+  /** Only a newcomer must wait for its peers, because the kit never loses or copies a store. */
+  private <T extends @Nullable Object> CompletableFuture<T> enqueue(
+      Function<NodeAccess<S, M>, T> action) {
+    return owner.hasNewStore ? engine.request(action) : engine.call(action);
   }
 
   <T extends @Nullable Object> T call(String event, BiFunction<A, Context<M>, T> action) {
@@ -218,11 +244,11 @@ final class Incarnation<S, M, A extends Application<S, M>> {
     requests.removeIf(CompletableFuture::isDone);
     requests.add(result);
     var unused =
-        engine
-            .call(access -> {
-              action.accept(access);
-              return true;
-            })
+        enqueue(
+                access -> {
+                  action.accept(access);
+                  return true;
+                })
             .exceptionally(result::completeExceptionally);
   }
 

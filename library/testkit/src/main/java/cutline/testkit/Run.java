@@ -43,9 +43,13 @@ final class Run<S, M> {
     world.tally.needsSnapshots |= !scenario.always.isEmpty();
     world.beginRequest();
     world.faults = faults;
+    Rollout<S, M> rollout = new Rollout<>(world, scenario, faults);
     for (int number = 0; number < scenario.requests; number++) {
+      world.choices.beginRequest(number);
+      rollout.continueTo(number);
       request(number);
     }
+    rollout.continueTo(Integer.MAX_VALUE);
     // The faults continue, so that they can also hit what follows a timeout.
     settle();
     faults.end();
@@ -73,7 +77,6 @@ final class Run<S, M> {
   }
 
   private void request(int number) {
-    world.choices.beginRequest(number);
     pass(faults.gap());
     if (!world.choices.allows(new Choice(Choices.Kind.REQUEST, number))) {
       return;
@@ -83,7 +86,9 @@ final class Run<S, M> {
       world.tally.requests++;
     } else {
       // Otherwise, one long outage would use up all requests.
-      world.runUntil(() -> world.running().size() == world.nodes.size(), settlingTime());
+      world.runUntil(
+          () -> world.nodes.values().stream().allMatch(n -> n.latest == null || n.isRunning()),
+          settlingTime());
     }
   }
 
@@ -126,22 +131,28 @@ final class Run<S, M> {
   private String describe(GlobalSnapshot<S, M> snapshot) {
     StringBuilder text = new StringBuilder();
     Consumer<String> line = each -> text.append("\n  ").append(Untrusted.line(each));
-    world.nodes.forEach((name, node) -> {
-      line.accept(name + " has the state " + Descriptions.text(snapshot.states().get(name)));
-      node.maps.forEach((map, type) -> {
-        SortedMap<String, Object> values = new TreeMap<>(snapshot.keyedState(name, map, type));
-        values.replaceAll((key, value) -> Descriptions.text(value));
-        line.accept("  " + map + ": " + values);
-      });
-      List<String> timers =
-          snapshot.timers(name).entrySet().stream()
-              .map(
-                  timer -> "'%s' at %s".formatted(timer.getKey(), world.describe(timer.getValue())))
-              .toList();
-      if (!timers.isEmpty()) {
-        line.accept("  timers: " + String.join(", ", timers));
-      }
-    });
+    snapshot
+        .states()
+        .forEach((name, state) -> {
+          line.accept(name + " has the state " + Descriptions.text(state));
+          world
+              .node(name)
+              .maps
+              .forEach((map, type) -> {
+                SortedMap<String, Object> values =
+                    new TreeMap<>(snapshot.keyedState(name, map, type));
+                values.replaceAll((key, value) -> Descriptions.text(value));
+                line.accept("  " + map + ": " + values);
+              });
+          List<String> timers =
+              snapshot.timers(name).entrySet().stream()
+                  .map(timer ->
+                      "'%s' at %s".formatted(timer.getKey(), world.describe(timer.getValue())))
+                  .toList();
+          if (!timers.isEmpty()) {
+            line.accept("  timers: " + String.join(", ", timers));
+          }
+        });
     line.accept(
         "in flight: "
             + snapshot.inFlight().stream()

@@ -1,5 +1,6 @@
 package cutline.testkit;
 
+import cutline.api.Application;
 import cutline.api.GlobalSnapshot;
 import cutline.api.OutcomeUnknownException;
 import cutline.api.RefusedException;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,7 @@ public final class Scenario<S, M> {
   private final TestSystem<S, M> system;
   final List<Rule<S, M>> always = new ArrayList<>();
   final List<Rule<S, M>> atEnd = new ArrayList<>();
+  final List<TestNode<S, M, ?>> newcomers = new ArrayList<>();
   int requests;
   IntConsumer workload = request -> {};
   @Nullable Duration settlingTime;
@@ -48,6 +51,19 @@ public final class Scenario<S, M> {
   /** Returns this seed's system, to which you add the nodes. */
   public TestSystem<S, M> system() {
     return system;
+  }
+
+  /**
+   * Like {@link TestSystem#grow}, but the seed chooses a moment during the {@link #workload}, and
+   * then restarts all nodes, in an order and with gaps of its choice. The new node is down until
+   * then, and snapshots don't contain it. Every run grows, even a shortened one. If you call this
+   * method several times, one rolling restart adds all those nodes.
+   */
+  public <A extends Application<S, M>> TestNode<S, M, A> grow(
+      String name, Supplier<A> application) {
+    var node = new TestNode<>(system.world, name, application, true);
+    newcomers.add(node);
+    return node;
   }
 
   /**

@@ -34,8 +34,8 @@ public final class TestNode<S, M, A extends Application<S, M>> {
 
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Each waiting request takes room on the stack, so a seed's pause ends early beyond this. */
-  private static final int MAX_WAITING = 20;
+  /** Each waiting request takes room on the stack, so a wait ends early beyond this. */
+  static final int MAX_WAITING = 20;
 
   private enum Status {
     STARTING,
@@ -54,20 +54,25 @@ public final class TestNode<S, M, A extends Application<S, M>> {
 
   private final Supplier<A> factory;
 
-  /** The latest incarnation, which may have crashed; {@code null} before the system starts. */
+  /** The latest incarnation, which may have crashed; {@code null} before the first start. */
   @Nullable Incarnation<S, M, A> latest;
 
-  private Status status = Status.STARTING;
+  /** Whether this is a newcomer that hasn't been connected to all its peers yet. */
+  boolean hasNewStore;
+
+  private Status status;
   private int crashes;
   private int awaitedAnswers;
 
   /** The answers that have become due while the node is paused. */
   private final List<Runnable> dueAnswers = new ArrayList<>();
 
-  TestNode(World<S, M> world, String name, Supplier<A> factory) {
+  TestNode(World<S, M> world, String name, Supplier<A> factory, boolean isNewcomer) {
     this.world = world;
     this.name = name;
     this.factory = factory;
+    hasNewStore = isNewcomer;
+    status = isNewcomer ? Status.DOWN : Status.STARTING;
   }
 
   /**
@@ -184,7 +189,9 @@ public final class TestNode<S, M, A extends Application<S, M>> {
   /** Kills the node, which keeps only what it has committed. Does nothing if the node is down. */
   public void crash() {
     world.beginRequest();
-    incarnation().crash("");
+    if (isRunning()) {
+      incarnation().crash("");
+    }
   }
 
   void crashed(String when) {
@@ -206,12 +213,19 @@ public final class TestNode<S, M, A extends Application<S, M>> {
     alive().tracer.crashAfterNextCommit();
   }
 
-  /** Starts the node with a new application. If the node is running, it crashes first. */
+  /**
+   * Starts the node with a new application. If the node is running, it crashes first.
+   *
+   * @throws IllegalStateException if {@link Scenario#grow} hasn't added the node yet
+   */
   public void restart() {
     crash();
+    if (!equals(world.nodes.get(name))) {
+      throw new IllegalStateException(name + " can't start before the seed has added it");
+    }
+    String event = latest == null ? " starts" : " restarts";
     start();
-    world.log(
-        "restart", "%s restarts with the state %s".formatted(name, Descriptions.text(state())));
+    world.log("restart", name + event + " with the state " + Descriptions.text(state()));
   }
 
   /**
@@ -267,9 +281,10 @@ public final class TestNode<S, M, A extends Application<S, M>> {
     return status == Status.RUNNING;
   }
 
-  /** Returns whether the node is running or paused, rather than down after a crash. */
+  /** Returns whether the node is running or paused, rather than crashed or not started yet. */
   public boolean isRunning() {
-    return incarnation().isRunning();
+    world.startOnce();
+    return status != Status.DOWN && incarnation().isRunning();
   }
 
   @SuppressWarnings("ReferenceEquality") // An equal application is fine, but not the same one.

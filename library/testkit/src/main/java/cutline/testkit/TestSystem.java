@@ -58,8 +58,9 @@ import java.util.function.Supplier;
  * endless loop (see {@link #maxCalls}), or a state that changes outside a call. No test framework
  * is needed.
  *
- * <p>The nodes start when the test first uses one of them, or lets time pass. Add all nodes, and
- * choose the start, before that. This class isn't thread-safe.
+ * <p>The nodes start when the test first uses one of them, or lets time pass. Add the nodes, and
+ * choose the start, before that. Later, only {@link #grow} can add a node. This class isn't
+ * thread-safe.
  *
  * @param <S> the type of the applications' state
  * @param <M> the type of the applications' messages
@@ -131,8 +132,29 @@ public final class TestSystem<S, M> {
    * @throws IllegalArgumentException if the name is taken
    */
   public <A extends Application<S, M>> TestNode<S, M, A> add(String name, Supplier<A> application) {
-    var node = new TestNode<>(world, name, application);
+    var node = new TestNode<>(world, name, application, false);
     world.add(node);
+    return node;
+  }
+
+  /**
+   * Adds a node to the running system: puts it into the peers that each node gets at its next
+   * start. To finish the change, {@link TestNode#restart} all nodes, including the new one, in any
+   * order. The new node is down until then.
+   *
+   * <p>As in production, the new node starts with an empty store, and confirms nothing until it has
+   * been connected to all others. Meanwhile, a request to it lets up to 10 seconds pass, in which
+   * messages are delivered, and then throws a {@link RefusedException}. Snapshots and restores fail
+   * until all nodes have restarted and connected again, so call {@link #deliver} first. Earlier
+   * snapshots can no longer be restored.
+   *
+   * @param application as in {@link #add}
+   * @throws IllegalArgumentException if the name is taken
+   */
+  public <A extends Application<S, M>> TestNode<S, M, A> grow(
+      String name, Supplier<A> application) {
+    var node = new TestNode<>(world, name, application, true);
+    world.grow(node);
     return node;
   }
 

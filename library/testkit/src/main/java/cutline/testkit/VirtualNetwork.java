@@ -29,13 +29,13 @@ final class VirtualNetwork {
 
   /**
    * After the first attempt, dialing waits until it can succeed. Otherwise, a day's outage would
-   * take 345,600 attempts.
+   * take 345,600 attempts. While a newcomer is waiting, there is one attempt after each change.
    */
   Transport transport(String from) {
     Set<String> dialed = new HashSet<>();
     return (to, dialer) -> {
       Runnable attempt = () -> network.transport(from).dial(to, dialer);
-      if (dialed.add(to) || isOpen(from, to)) {
+      if (dialed.add(to) || (isOpen(from, to) && !isWaiting(from) && !isWaiting(to))) {
         attempt.run();
       } else {
         waitingDials.computeIfAbsent(List.of(from, to), route -> new ArrayList<>()).add(attempt);
@@ -72,8 +72,17 @@ final class VirtualNetwork {
         || stalled.containsKey(List.of(other, node));
   }
 
-  private boolean isOpen(String node, String other) {
+  boolean isOpen(String node, String other) {
     return canConnect(node, other) && !isSilent(node, other);
+  }
+
+  /**
+   * Returns whether a node is a newcomer that can't meet all its peers for now. It may depend on
+   * the other newcomers, so they all count as waiting if one does.
+   */
+  boolean isWaiting(String node) {
+    return world.node(node).hasNewStore
+        && world.running().stream().anyMatch(each -> !each.canMeetPeers());
   }
 
   boolean isIdle() {

@@ -91,6 +91,16 @@ final class World<S, M> implements InstantSource {
 
   void add(TestNode<S, M, ?> node) {
     requireNotStarted("add " + node.name);
+    register(node);
+  }
+
+  void grow(TestNode<S, M, ?> newcomer) {
+    beginRequest();
+    register(newcomer);
+    log("growth", newcomer.name + " is added to the peers that each node gets at its next start");
+  }
+
+  private void register(TestNode<S, M, ?> node) {
     if (nodes.putIfAbsent(node.name, node) != null) {
       throw new IllegalArgumentException("there is already a node named " + node.name);
     }
