@@ -2,18 +2,10 @@ package cutline.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.api.Codec;
 import java.io.IOException;
-import java.lang.invoke.MethodHandleProxies;
-import java.lang.invoke.MethodHandles;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Method;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -27,84 +19,8 @@ class ExampleTest {
 
   @TempDir private Path directory;
 
-  /** A compiled copy of the example. */
-  private record Example(ClassLoader loader) {
-
-    Example(Path classes) throws IOException {
-      this(
-          new URLClassLoader(
-              new URL[] {classes.toUri().toURL()}, ExampleTest.class.getClassLoader()));
-    }
-
-    private Method method(String name, Class<?>... parameters) throws Exception {
-      Method method = loader.loadClass("orders.OrdersTest").getDeclaredMethod(name, parameters);
-      method.setAccessible(true);
-      return method;
-    }
-
-    void test(String name) throws Exception {
-      Constructor<?> constructor = method(name).getDeclaringClass().getDeclaredConstructor();
-      constructor.setAccessible(true);
-      method(name).invoke(constructor.newInstance());
-    }
-
-    @SuppressWarnings("unchecked")
-    private Codec<Object, Object> codec() throws Exception {
-      return (Codec<Object, Object>) loader.loadClass("orders.Message").getField("CODEC").get(null);
-    }
-
-    @SuppressWarnings("unchecked")
-    private Consumer<Scenario<Object, Object>> scenario() throws Exception {
-      return MethodHandleProxies.asInterfaceInstance(
-          Consumer.class, MethodHandles.lookup().unreflect(method("scenario", Scenario.class)));
-    }
-
-    Summary explore(long first, long last, Consumer<Scenario<Object, Object>> more)
-        throws Exception {
-      return TestSystem.explore(codec(), first, last, scenario().andThen(more));
-    }
-
-    Summary explore(long first, long last) throws Exception {
-      return explore(first, last, _ -> {});
-    }
-
-    /** Returns the failure of a run with restores, which make the gateway's charges wrong. */
-    String withRestores(String run) {
-      Consumer<Scenario<Object, Object>> restores = Scenario::includeRestores;
-      return Stories.of(() -> {
-        if (run.isEmpty()) {
-          explore(1, 200, restores);
-        } else {
-          TestSystem.replay(codec(), run, scenario().andThen(restores));
-        }
-      });
-    }
-
-    /** Returns the steps of some seeds, with every kind of fault. */
-    String steps() throws Exception {
-      StringBuilder steps = new StringBuilder();
-      explore(
-          1,
-          10,
-          scenario -> {
-            scenario.atEnd.clear();
-            scenario.includeRestores();
-            scenario.atEnd(
-                "", _ -> !steps.append(String.join("\n", scenario.system().steps())).isEmpty());
-          });
-      return steps.toString();
-    }
-  }
-
-  private static List<Path> sources() throws IOException {
-    try (Stream<Path> files = Files.walk(Path.of("../../examples/orders/src"))) {
-      return files.filter(Files::isRegularFile).toList();
-    }
-  }
-
   private Example example(String... replacements) throws IOException {
-    Sources.compile(sources(), directory, replacements);
-    return new Example(directory);
+    return Example.compile("orders", directory, replacements);
   }
 
   @Test
@@ -164,7 +80,7 @@ class ExampleTest {
   @Test
   void theGuidesCodeIsTheExamples() throws Exception {
     StringBuilder all = new StringBuilder();
-    for (Path source : sources()) {
+    for (Path source : Example.sources("orders", "shards")) {
       all.append(Files.readString(source).replaceAll("\\s+", " "));
     }
     assertThat(blocks("java").flatMap(ExampleTest::parts))
@@ -186,7 +102,7 @@ class ExampleTest {
 
   /** Prints the steps, and repeats a failed run, in another JVM. */
   public static void main(String[] arguments) throws Exception {
-    Example example = new Example(Path.of(arguments[0]));
+    Example example = new Example("orders", Path.of(arguments[0]));
     System.out.print(example.steps() + example.withRestores(arguments[1]));
   }
 

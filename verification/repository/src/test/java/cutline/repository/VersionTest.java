@@ -28,6 +28,7 @@ class VersionTest {
         "examples/orders/pom.xml",
         "examples/paths/pom.xml",
         "examples/scores/pom.xml",
+        "examples/shards/pom.xml",
         "examples/warehouse/pom.xml"
       })
   void examplesDependOnTheVersion(String file) throws IOException {
