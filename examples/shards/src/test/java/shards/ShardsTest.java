@@ -45,11 +45,12 @@ class ShardsTest {
 
   @Test
   void aNewNodeGetsItsShare() {
+    var share = List.of("A-1", "A-2", "B-1", "B-2");
     var c = grow();
     var snapshot = c.snapshot();
-    assertEquals(List.of("A-1", "A-2", "B-1", "B-2"), Audit.of(snapshot).accounts().get("in flight"));
+    assertEquals(share, Audit.of(snapshot).accounts().get("in flight"));
     assertTrue(isTotalExact(snapshot) && hasOneOwnerEach(snapshot));
-    assertEquals(List.of("A-1", "A-2", "B-1", "B-2"), Audit.of(c.snapshot()).accounts().get("C"));
+    assertEquals(share, Audit.of(c.snapshot()).accounts().get("C"));
   }
 
   @Test
