@@ -151,7 +151,8 @@ final class SimulatedProcess implements BugInjector.Site {
             () -> world.network.moneyDelay(process),
             () -> largestDelay,
             world.plan.limits(name),
-            world.plan.snapshotLimits(name));
+            world.plan.snapshotLimits(name),
+            false);
     try {
       engine =
           new Engine<>(

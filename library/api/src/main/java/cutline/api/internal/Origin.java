@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 
 /**
@@ -42,7 +43,7 @@ public final class Origin {
     requireAll(file, content, members);
     Optional<ProcessPart> part =
         content.getPartsList().stream().filter(each -> each.getProcess().equals(name)).findFirst();
-    SortedSet<String> founders = StoredProcess.founders(store);
+    Set<String> founders = StoredProcess.founders(store);
     byte[] names =
         String.join("\n", founders.isEmpty() ? members : founders).getBytes(StandardCharsets.UTF_8);
     String digest = HexFormat.of().formatHex(SnapshotFiles.digest(content, names), 0, 8);

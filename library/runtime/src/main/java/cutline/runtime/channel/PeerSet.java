@@ -11,9 +11,9 @@ import cutline.runtime.wire.Hello;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -128,11 +128,11 @@ public final class PeerSet implements Iterable<Peer> {
   }
 
   private @Nullable String compareProcesses() {
-    SortedMap<String, List<String>> lists = new TreeMap<>();
+    Map<String, List<String>> lists = new TreeMap<>();
     peers.forEach(peer -> lists.put(peer.name(), peer.processes()));
     lists.put(context.name(), context.topology().names());
     lists.values().removeIf(List::isEmpty);
-    SortedSet<String> all = new TreeSet<>();
+    Set<String> all = new TreeSet<>();
     lists.values().forEach(all::addAll);
     String gaps =
         lists.entrySet().stream()
@@ -142,10 +142,7 @@ public final class PeerSet implements Iterable<Peer> {
                     + " lacks "
                     + String.join(" and ", Membership.without(all, list.getValue())))
             .collect(Collectors.joining(", "));
-    return gaps.isEmpty()
-        ? null
-        : Untrusted.line(
-            "no snapshot or restore is possible until all nodes have the same peers: " + gaps);
+    return gaps.isEmpty() ? null : Untrusted.line("not all nodes have the same peers yet: " + gaps);
   }
 
   /**

@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -129,9 +129,11 @@ public record StoredProcess(
         : Optional.empty();
   }
 
-  /** Returns the processes that a store was created with; empty if no process has run on it. */
-  public static SortedSet<String> founders(Store store) throws Store.StoreException {
-    SortedSet<String> founders = new TreeSet<>();
+  /**
+   * Returns the processes that a store was created with, sorted; empty if no process has run on it.
+   */
+  public static Set<String> founders(Store store) throws Store.StoreException {
+    Set<String> founders = new TreeSet<>();
     new BufferedStore(store)
         .read(
             StoreKey.TOPOLOGY.key(),

@@ -102,7 +102,7 @@ class GrowthTest {
     SnapshotId before = system.found().snapshot("B");
     system.roll("ED", "BDEF").pay("D", "E");
     for (String name : Rollout.names(OLD)) {
-      assertThat(system.trySnapshot(name)).endsWith("the same peers: B lacks E, F lacks E");
+      assertThat(system.trySnapshot(name)).endsWith("the same peers yet: B lacks E, F lacks E");
       assertThat(system.restore(name, before)).endsWith("B lacks E, F lacks E");
       assertThat(system.access(name).restorable()).isEmpty();
     }
