@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows "Adding a field" in docs/use/library-operations.md, for a state, a message and a keyed
+ * Follows "Adding a field" in docs/use/changing.md, for a state, a message and a keyed
  * value.
  */
 @ExtendWith(QuietLog.class)

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 class GuideTest {
 
   private static final Path TUTORIAL = Path.of("../../docs/use/library.md");
-  private static final Path OPERATIONS = TUTORIAL.resolveSibling("library-operations.md");
-  private static final Path STANDBY = TUTORIAL.resolveSibling("standby.md");
+  private static final Path CHANGING = TUTORIAL.resolveSibling("changing.md");
+  private static final Path FAILOVER = TUTORIAL.resolveSibling("failover.md");
   private static final Path REFERENCE = TUTORIAL.resolveSibling("library-reference.md");
 
   @Test
@@ -51,8 +51,8 @@ class GuideTest {
   void allSnippetsCompile(@TempDir Path directory) throws Exception {
     String pages =
         Files.readString(TUTORIAL)
-            + Files.readString(OPERATIONS)
-            + Files.readString(STANDBY)
+            + Files.readString(CHANGING)
+            + Files.readString(FAILOVER)
             + Files.readString(REFERENCE);
     List<String> blocks = javaBlocks(pages);
     assertThat(blocks).hasSizeGreaterThan(1);

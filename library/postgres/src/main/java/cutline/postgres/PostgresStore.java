@@ -147,7 +147,7 @@ public final class PostgresStore implements Store {
     if (found.isEmpty() || stored.commits() < head.commits()) {
       session.execute(statements.recordLoss(), ANSWER_TIMEOUT);
       throw new StoreException(
-          "the database has lost confirmed commits (it has %,d of %,d), as after a failover to an asynchronous standby server; return to the server that has them all, or see docs/use/database.md#after-a-failover-has-lost-commits"
+          "the database has lost confirmed commits (it has %,d of %,d), as after a failover to an asynchronous standby server; return to the server that has them all, or see docs/use/failover.md#after-a-failover-has-lost-commits"
               .formatted(stored.commits(), head.commits()));
     }
     if (!stored.equals(head) && !stored.equals(statements.after(head))) {
