@@ -77,8 +77,8 @@ class UsingDocIT {
 
   @Test
   void findsAllTranscripts() throws IOException {
-    assertThat(transcripts()).hasSize(9);
-    assertThat(documents().lines().filter(line -> line.startsWith("$ "))).hasSize(9);
+    assertThat(transcripts()).hasSize(8);
+    assertThat(documents().lines().filter(line -> line.startsWith("$ "))).hasSize(8);
   }
 
   @ParameterizedTest
