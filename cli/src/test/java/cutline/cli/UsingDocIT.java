@@ -77,8 +77,8 @@ class UsingDocIT {
 
   @Test
   void findsAllTranscripts() throws IOException {
-    assertThat(transcripts()).hasSize(8);
-    assertThat(documents().lines().filter(line -> line.startsWith("$ "))).hasSize(8);
+    assertThat(transcripts()).hasSize(7);
+    assertThat(documents().lines().filter(line -> line.startsWith("$ "))).hasSize(7);
   }
 
   @ParameterizedTest

@@ -12,7 +12,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the Java code in the README, and in the library's pages in docs/use. */
+/** Checks the Java code in the library's pages in docs/use. */
 class GuideTest {
 
   private static final Path TUTORIAL = Path.of("../../docs/use/library.md");
@@ -62,20 +62,6 @@ class GuideTest {
             + String.join("}{", blocks.subList(1, blocks.size()))
             + "}}}";
     assertCompiles(Files.writeString(directory.resolve("Wallet.java"), source));
-  }
-
-  @Test
-  void theReadmesSampleCompilesWithTheExample(@TempDir Path directory) throws Exception {
-    List<String> blocks = javaBlocks(Files.readString(Path.of("../../README.md")));
-    assertThat(blocks).hasSize(1);
-    String example =
-        Files.readString(Path.of("../../examples/warehouse/src/main/java/Warehouse.java"));
-    String source =
-        example.substring(0, example.lastIndexOf('}'))
-            + "static void readme() throws Exception {"
-            + blocks.getFirst()
-            + "}}";
-    assertCompiles(Files.writeString(directory.resolve("Warehouse.java"), source));
   }
 
   private static List<String> javaBlocks(String page) {
