@@ -34,7 +34,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A backup of an application's databases and topics. They come back as if all its services had
+ * A backup of an application's databases and topics. They are restored as if all its services had
  * crashed at the same instant, so the application must meet {@link Check#CONDITIONS}.
  *
  * @param directory contains the backup's files

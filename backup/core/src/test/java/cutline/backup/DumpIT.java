@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Taking dumps, and what comes back from them. */
+/** Taking dumps, and what a restore makes of them. */
 @Tag("long")
 class DumpIT {
 

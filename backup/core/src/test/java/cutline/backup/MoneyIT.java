@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Amounts of the type {@code money} come back the same in any locale, or are refused. */
+/** Amounts of the type {@code money} are restored unchanged in any locale, or are refused. */
 @Tag("long")
 class MoneyIT {
 

@@ -55,8 +55,8 @@ final class SimulatedConnection implements Connection {
   }
 
   static SimulatedConnection between(
-      SimulatedNetwork network, SimulatedProcess dialling, SimulatedProcess accepting) {
-    return new SimulatedConnection(network, dialling, accepting, null);
+      SimulatedNetwork network, SimulatedProcess dialing, SimulatedProcess accepting) {
+    return new SimulatedConnection(network, dialing, accepting, null);
   }
 
   void open(Transport.Receiver to) {

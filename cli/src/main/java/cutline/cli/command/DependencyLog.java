@@ -19,7 +19,7 @@ public final class DependencyLog extends Handler {
 
   /**
    * Loggers that are turned off. They are in a field because the JDK forgets a logger's level
-   * unless somebody holds on to the logger.
+   * unless something refers to the logger.
    */
   private static final List<Logger> SILENCED =
       List.of(

@@ -125,7 +125,7 @@ class DemoTextTest {
   }
 
   @Test
-  void coloursOnlyVerdicts() {
+  void colorsOnlyVerdicts() {
     Colors colors = Colors.of(Colors.When.always, Map.of(), false);
     assertThat(DemoText.colored("total 4,000  ✓ exact", colors))
         .isEqualTo("total 4,000  " + colors.good("✓ exact"));

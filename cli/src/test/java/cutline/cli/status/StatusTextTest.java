@@ -93,7 +93,7 @@ class StatusTextTest {
   }
 
   @Test
-  void coloursDoNotShiftColumns() {
+  void colorsDoNotShiftColumns() {
     Colors on = Colors.of(Colors.When.always, Map.of(), true);
     String colored = String.join("\n", StatusText.lines(Statuses.mixed(), on)) + "\n";
     assertThat(colored)

@@ -22,7 +22,7 @@ class ColorsTest {
         "always, false, 1, dumb,  true",
         "never,  true,  -, xterm, false"
       })
-  void usesColoursOnTerminalsUnlessToldOtherwise(
+  void usesColorsOnTerminalsUnlessToldOtherwise(
       Colors.When when, boolean isTerminal, String noColor, String term, boolean areOn) {
     Map<String, String> environment = new java.util.HashMap<>();
     if (noColor != null) {
@@ -38,7 +38,7 @@ class ColorsTest {
    * Terminals adapt these basic colors to a dark or light background, so the text stays readable.
    */
   @Test
-  void usesOnlyTheTerminalsOwnColours() {
+  void usesOnlyTheTerminalsOwnColors() {
     Colors on = Colors.of(Colors.When.always, Map.of(), false);
     assertThat(on.good("x")).isEqualTo("\033[32mx\033[0m");
     assertThat(on.notable("x")).isEqualTo("\033[33mx\033[0m");
@@ -48,7 +48,7 @@ class ColorsTest {
   }
 
   @Test
-  void printsPlainTextWithoutColours() {
+  void printsPlainTextWithoutColors() {
     assertThat(Colors.NONE.good("x") + Colors.NONE.bad("y") + Colors.NONE.faint("z"))
         .isEqualTo("xyz");
   }

@@ -46,7 +46,7 @@ class TerminalsIT {
   }
 
   @Test
-  void usesColoursOnATerminal() throws Exception {
+  void usesColorsOnATerminal() throws Exception {
     try (Tmux terminal = terminal("\"$@\"", "status")) {
       terminal.awaitLine("^\\(exit 0\\)$");
       assertThat(terminal.styled()).contains(GREEN);
@@ -54,7 +54,7 @@ class TerminalsIT {
   }
 
   @Test
-  void usesNoColoursInAPipe() throws Exception {
+  void usesNoColorsInAPipe() throws Exception {
     try (Tmux terminal = terminal("\"$@\" | cat", "status")) {
       terminal.awaitLine("^\\(exit 0\\)$");
       assertThat(terminal.styled()).contains("started").doesNotContain("\033[");

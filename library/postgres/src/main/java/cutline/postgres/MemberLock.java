@@ -109,9 +109,7 @@ final class MemberLock {
     return (Boolean) answer.getFirst()[0];
   }
 
-  /**
-   * A holder that the server keeps waiting soon gives up its session, and comes back on another.
-   */
+  /** A holder that the server keeps waiting soon gives up its session, and opens another. */
   private void watch() throws StoreException {
     while (database.run(this::look, session -> giveHeadStart())) {
       giveHeadStart();

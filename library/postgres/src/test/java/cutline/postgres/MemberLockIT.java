@@ -177,7 +177,7 @@ class MemberLockIT {
     assertThat(reports).containsExactly("the database warns: vacuum soon");
   }
 
-  /** The server shows a sign of life only between statements. */
+  /** The server shows activity only between statements. */
   @Test
   void aLargeCommitTakesSeveralStatements() {
     Batch batch = new Batch();

@@ -120,10 +120,10 @@ final class DatabaseRestore implements AutoCloseable {
     if (!isLoaded()) {
       requireNoOtherRun();
     }
-    List<BackupException> obstacles = findings.obstacles();
-    RestoreRun.collect(obstacles, this::checkDatabase);
-    RestoreRun.collect(obstacles, () -> connectors.check(server, isLoaded()));
-    BackupException.throwAll(obstacles);
+    List<BackupException> reasons = findings.reasons();
+    RestoreRun.collect(reasons, this::checkDatabase);
+    RestoreRun.collect(reasons, () -> connectors.check(server, isLoaded()));
+    BackupException.throwAll(reasons);
   }
 
   private void requireUnfinished() throws BackupException {
@@ -158,7 +158,7 @@ final class DatabaseRestore implements AutoCloseable {
     }
   }
 
-  /** After any of these obstacles, the other checks would be pointless, or would hang. */
+  /** If one of these checks fails, the others would be pointless, or would hang. */
   private void checkServer(Map<List<String>, Database> taken) throws BackupException {
     if (server.is("pg_is_in_recovery()")) {
       throw database.refused(
@@ -207,7 +207,7 @@ final class DatabaseRestore implements AutoCloseable {
    */
   void requireUnchanged() throws BackupException, IOException, InterruptedException {
     refuseChanges();
-    BackupException.throwAll(findings.obstacles());
+    BackupException.throwAll(findings.reasons());
   }
 
   private void refuseChanges() throws BackupException, IOException, InterruptedException {

@@ -13,7 +13,7 @@ final class Findings {
 
   private final Database database;
   private final Set<Risk> accepted;
-  private final List<BackupException> obstacles = new ArrayList<>();
+  private final List<BackupException> reasons = new ArrayList<>();
   private final Set<String> notes = new LinkedHashSet<>();
 
   Findings(Database database, Set<Risk> accepted) {
@@ -23,7 +23,7 @@ final class Findings {
 
   /** Prevents the restore. {@code why} continues "database x ...". */
   void refuse(String why) {
-    obstacles.add(database.refused(why));
+    reasons.add(database.refused(why));
   }
 
   /** Adds a line to the summary. {@code what} continues "database x ...". */
@@ -44,8 +44,8 @@ final class Findings {
     }
   }
 
-  List<BackupException> obstacles() {
-    return obstacles;
+  List<BackupException> reasons() {
+    return reasons;
   }
 
   Set<String> notes() {

@@ -125,21 +125,21 @@ public final class RestoreRun {
       throw BackupException.refused(
           "\"databases\" must have the same names as the backup: " + String.join(", ", names));
     }
-    List<BackupException> obstacles = new ArrayList<>();
-    collect(obstacles, connectors::plan);
+    List<BackupException> reasons = new ArrayList<>();
+    collect(reasons, connectors::plan);
     Map<List<String>, Database> taken = new HashMap<>();
     for (Database database : job.target().databases().values()) {
       DatabaseRestore restore;
       try {
         restore = new DatabaseRestore(job, database);
       } catch (BackupException e) {
-        obstacles.add(e);
+        reasons.add(e);
         continue;
       }
       add(restore);
-      collect(obstacles, () -> restore.check(taken, connectors));
+      collect(reasons, () -> restore.check(taken, connectors));
     }
-    BackupException.throwAll(obstacles);
+    BackupException.throwAll(reasons);
     if (!job.manifest().topics().isEmpty()) {
       checkTopics(kafka, connectors); // This comes last, because it fences other runs' producers.
     }
@@ -176,24 +176,24 @@ public final class RestoreRun {
       // Topics come first: Kafka reports what a topic's ACLs allow only once it exists.
       topics.prepare();
     }
-    List<BackupException> obstacles = new ArrayList<>();
+    List<BackupException> reasons = new ArrayList<>();
     Map<String, Set<String>> newRoles = new HashMap<>();
     for (DatabaseRestore database : databases) {
-      collect(obstacles, () -> database.prepare(newRoles));
+      collect(reasons, () -> database.prepare(newRoles));
     }
     for (DatabaseRestore database : databases) {
-      collect(obstacles, () -> database.setPasswords(connectors));
+      collect(reasons, () -> database.setPasswords(connectors));
     }
-    BackupException.throwAll(obstacles);
+    BackupException.throwAll(reasons);
   }
 
-  /** Runs a step, and adds its failure to {@code obstacles}. */
-  static void collect(List<BackupException> obstacles, Step step)
+  /** Runs a step, and adds its failure to {@code reasons}. */
+  static void collect(List<BackupException> reasons, Step step)
       throws IOException, InterruptedException {
     try {
       step.run();
     } catch (BackupException e) {
-      obstacles.add(e);
+      reasons.add(e);
     }
   }
 }

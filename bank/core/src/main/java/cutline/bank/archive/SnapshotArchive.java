@@ -205,7 +205,7 @@ public final class SnapshotArchive {
     try {
       return read(name).bank().equals(bank);
     } catch (ConfigurationException e) {
-      return true; // Whoever reads the snapshot will report the damage.
+      return true; // Reading the snapshot will report the damage.
     }
   }
 

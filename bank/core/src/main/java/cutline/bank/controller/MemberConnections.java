@@ -151,11 +151,11 @@ final class MemberConnections implements AutoCloseable {
   private void handleNext(ReplyHandler handler, long until) throws InterruptedException {
     long wake = until;
     for (Link link : links.values()) {
-      if (!link.dialled && link.dialAt <= ticker.nanos()) {
-        link.dialled = true;
+      if (!link.dialed && link.dialAt <= ticker.nanos()) {
+        link.dialed = true;
         transport.dial(link.name, link);
       }
-      wake = link.dialled ? wake : Math.min(wake, link.dialAt);
+      wake = link.dialed ? wake : Math.min(wake, link.dialAt);
     }
     Consumer<ReplyHandler> event =
         events.poll(Math.max(0, wake - ticker.nanos()), TimeUnit.NANOSECONDS);
@@ -179,7 +179,7 @@ final class MemberConnections implements AutoCloseable {
     private @Nullable Connection connection;
     private @Nullable Request unanswered;
     private @Nullable DialFailure failure;
-    private boolean dialled;
+    private boolean dialed;
     private long dialAt;
 
     Link(String name) {
@@ -220,7 +220,7 @@ final class MemberConnections implements AutoCloseable {
     private void lost(DialFailure reason) {
       failure = reason;
       connection = null;
-      dialled = false;
+      dialed = false;
       dialAt = ticker.nanos() + REDIAL_DELAY;
     }
 

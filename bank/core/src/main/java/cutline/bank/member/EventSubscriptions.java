@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The control connections that observe this member, as the web page does. They fetch the events, so
- * the member never waits for them. Events are collected only while somebody observes.
+ * the member never waits for them. Events are collected only while there is an observer.
  */
 public final class EventSubscriptions {
 

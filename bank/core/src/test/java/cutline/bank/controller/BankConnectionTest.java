@@ -164,7 +164,7 @@ class BankConnectionTest {
   }
 
   @Test
-  void aSnapshotThatWaitsForAnOfflineBranchCanBeCancelled() throws Exception {
+  void aSnapshotThatWaitsForAnOfflineBranchCanBeCanceled() throws Exception {
     branches.take(bank, 1);
     branches.kill("C");
     SnapshotProgress impatient =

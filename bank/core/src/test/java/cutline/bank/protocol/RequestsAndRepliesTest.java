@@ -158,8 +158,8 @@ class RequestsAndRepliesTest {
   void decisionsCanBeReadBack(SnapshotStatus status) throws MalformedException {
     String reason = status == SnapshotStatus.COMPLETE ? null : "no report from B";
     SnapshotDecided decided =
-        BankReplies.decided("wish", decided(status, reason)).getFirst().getSnapshotDecided();
-    assertThat(decided.getRequest()).isEqualTo("wish");
+        BankReplies.decided("request", decided(status, reason)).getFirst().getSnapshotDecided();
+    assertThat(decided.getRequest()).isEqualTo("request");
     assertThat(BankReplies.snapshotId(decided.getSnapshot())).isEqualTo(ID);
     assertThat(BankReplies.status(decided.getStatus())).isEqualTo(status);
     assertThat(decided.getReason()).isEqualTo(reason == null ? "" : reason);

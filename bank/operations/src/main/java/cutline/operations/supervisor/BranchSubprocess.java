@@ -73,7 +73,7 @@ public final class BranchSubprocess implements AutoCloseable {
         if (listening.matches()) {
           port.complete(Integer.parseInt(listening.group(1)));
         }
-        last = line.startsWith("hint: ") ? last : line; // The hint is for whoever ran the command.
+        last = line.startsWith("hint: ") ? last : line; // The hint is for a user at a terminal.
       }
     } catch (IOException e) {
       last = String.valueOf(e.getMessage());

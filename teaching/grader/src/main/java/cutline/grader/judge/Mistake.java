@@ -83,7 +83,7 @@ public enum Mistake {
     };
   }
 
-  /** Whether a bank with this mistake also seems to make the other one. */
+  /** Whether a bank with this mistake also seems to make {@code other}. */
   boolean explains(Mistake other) {
     return switch (other) {
       case WRONG_SUM -> namesTransfer() || this == MONEY_LOST || this == MARKER_OVERTAKES;

@@ -46,7 +46,7 @@ public final class KeyedLoad {
   private static final LongAdder COMMITTED = new LongAdder();
   private static final Recorder COMMIT_DELAYS = new Recorder(2);
   private static final LongAdder DOLLARS = new LongAdder();
-  private static final LongAccumulator LONGEST_DELAY = new LongAccumulator(Math::max, 0);
+  private static final LongAccumulator MAX_DELAY = new LongAccumulator(Math::max, 0);
 
   private final KeyedBank bank;
   private final int accounts;
@@ -60,7 +60,7 @@ public final class KeyedLoad {
   }
 
   public static void arrived(Deposit deposit) {
-    LONGEST_DELAY.accumulate(System.nanoTime() - deposit.due());
+    MAX_DELAY.accumulate(System.nanoTime() - deposit.due());
     DOLLARS.add(deposit.dollars());
     ARRIVED.increment();
   }
@@ -79,7 +79,7 @@ public final class KeyedLoad {
             case "open" -> openAccounts();
             case "snapshot" -> snapshotUnderLoad(true);
             case "checkpoint" -> snapshotUnderLoad(false);
-            case "pause" -> LONGEST_DELAY.get();
+            case "pause" -> MAX_DELAY.get();
             case "messages" -> rateAtFullSpeed(0);
             case "updates" -> rateAtFullSpeed(1);
             case "sustained" -> sustainedRate();
@@ -112,7 +112,7 @@ public final class KeyedLoad {
     long nanos;
     try (var _ = steadyLoad()) {
       Thread.sleep(LOAD_BEFORE_SNAPSHOT);
-      LONGEST_DELAY.reset();
+      MAX_DELAY.reset();
       dollarsBeforeSnapshot = DOLLARS.sum();
       long start = System.nanoTime();
       if (isSaved) {

@@ -73,7 +73,7 @@ class HealthyOwnerIT {
     assertThat(first.ask("fill 1000000")).isEqualTo("done");
     int slot =
         drill.running("B").stream().anyMatch(each -> each.port() == Teller.port("B", 1)) ? 0 : 1;
-    drill.start("B", "two", slot, ""); // It watches while the other one loads.
+    drill.start("B", "two", slot, ""); // It watches while the owner loads.
     Fault.KILL.strike(drill, "B");
     noteOwners();
 
