@@ -15,10 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Follows "Adding a field" in docs/use/changing.md, for a state, a message and a keyed
- * value.
- */
+/** Follows "Adding a field" in docs/use/changing.md, for a state, a message and a keyed value. */
 @ExtendWith(QuietLog.class)
 class AddedFieldTest {
 
