@@ -96,10 +96,11 @@
             <configuration>
               <!-- The code that commits events and recovers from crashes. -->
               <targetClasses combine.self="override">
-                <param>cutline.runtime.Fragments</param>
+                <param>cutline.runtime.encoding.Fragments</param>
                 <param>cutline.runtime.application.*</param>
                 <param>cutline.runtime.channel.*</param>
                 <param>cutline.runtime.keyed.*</param>
+                <param>cutline.runtime.process.*</param>
                 <param>cutline.runtime.snapshot.*</param>
                 <param>cutline.runtime.node.*</param>
               </targetClasses>
@@ -107,6 +108,7 @@
               <excludedTestClasses combine.self="override">
                 <param>cutline.runtime.node.CrashAtEveryCommitTest</param>
                 <param>cutline.runtime.node.CrashAtEveryRestoreCommitTest</param>
+                <param>cutline.runtime.node.GrowthUnderFaultsTest</param>
                 <param>cutline.runtime.node.LyingPeerTest</param>
                 <param>cutline.runtime.node.RandomFaultsTest</param>
                 <param>cutline.runtime.node.RestoreWorldTest</param>

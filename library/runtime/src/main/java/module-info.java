@@ -10,12 +10,14 @@ module cutline.runtime {
   exports cutline.runtime to
       cutline.api,
       cutline.bank,
+      cutline.simulation,
+      cutline.testkit;
+  exports cutline.runtime.encoding to
+      cutline.api,
+      cutline.bank,
       cutline.cli,
       cutline.grader,
       cutline.operations,
-      cutline.postgres,
-      cutline.quic,
-      cutline.rocksdb,
       cutline.simulation,
       cutline.tcp,
       cutline.testkit;
@@ -26,14 +28,48 @@ module cutline.runtime {
       cutline.operations,
       cutline.rocksdb,
       cutline.tcp;
+  exports cutline.runtime.listener to
+      cutline.api,
+      cutline.bank,
+      cutline.cli,
+      cutline.operations,
+      cutline.simulation,
+      cutline.testkit;
   exports cutline.runtime.memory to
       cutline.api,
       cutline.cli,
       cutline.simulation,
       cutline.testkit;
+  exports cutline.runtime.network to
+      cutline.api,
+      cutline.bank,
+      cutline.cli,
+      cutline.operations,
+      cutline.quic,
+      cutline.simulation,
+      cutline.tcp,
+      cutline.testkit;
   exports cutline.runtime.node to
       cutline.api,
       cutline.bank,
+      cutline.operations,
+      cutline.simulation,
+      cutline.testkit;
+  exports cutline.runtime.process to
+      cutline.api;
+  exports cutline.runtime.store to
+      cutline.api,
+      cutline.bank,
+      cutline.cli,
+      cutline.operations,
+      cutline.postgres,
+      cutline.rocksdb,
+      cutline.simulation,
+      cutline.testkit;
+  exports cutline.runtime.time to
+      cutline.api,
+      cutline.bank,
+      cutline.cli,
       cutline.operations,
       cutline.simulation,
       cutline.testkit;

@@ -16,7 +16,7 @@ import cutline.cli.terminal.Colors;
 import cutline.cli.web.WebAddress;
 import cutline.core.SnapshotId;
 import cutline.operations.UnavailableException;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
 import cutline.trace.EventLogException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

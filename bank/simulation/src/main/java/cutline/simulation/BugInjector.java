@@ -3,9 +3,9 @@ package cutline.simulation;
 import cutline.core.Effects;
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Store;
+import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.node.NodeAccess;
+import cutline.runtime.store.Store;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,5 +1,7 @@
 package cutline.simulation;
 
+import static cutline.runtime.time.Timed.NEVER;
+
 import java.util.PriorityQueue;
 
 /**
@@ -29,7 +31,7 @@ final class EventQueue {
 
   long next() {
     Entry entry = entries.peek();
-    return entry == null ? Long.MAX_VALUE : entry.at;
+    return entry == null ? NEVER : entry.at;
   }
 
   void runNext() {

@@ -2,7 +2,7 @@ package cutline.simulation;
 
 import cutline.bank.member.EventConverter;
 import cutline.core.Topology;
-import cutline.runtime.ProcessEvent;
+import cutline.runtime.listener.ProcessEvent;
 import cutline.simulation.plan.Plan;
 import cutline.trace.Collector;
 import cutline.trace.Event;

@@ -1,5 +1,9 @@
 package cutline.simulation;
 
+import static cutline.runtime.time.Timed.NEVER;
+
+import cutline.runtime.time.Timed;
+
 /** A process's monotonic clock, which may run faster than virtual time or stand still. */
 final class LocalClock {
 
@@ -18,15 +22,15 @@ final class LocalClock {
   }
 
   /**
-   * Returns the virtual time at which this clock shows {@code local}, or {@code Long.MAX_VALUE} if
-   * it never does.
+   * Returns the virtual time at which this clock shows {@code local}, or {@link Timed#NEVER} if it
+   * never does.
    */
   long whenShows(long local) {
     if (local <= base) {
       return since;
     }
-    if (rate == 0 || local == Long.MAX_VALUE) {
-      return Long.MAX_VALUE;
+    if (rate == 0 || local == NEVER) {
+      return NEVER;
     }
     return since + (local - base + rate - 1) / rate;
   }

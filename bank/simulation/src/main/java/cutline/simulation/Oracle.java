@@ -7,7 +7,7 @@ import cutline.core.Marker;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.Topology;
-import cutline.runtime.MalformedException;
+import cutline.runtime.encoding.MalformedException;
 import cutline.simulation.plan.Operation;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -5,12 +5,12 @@ import cutline.core.Effects;
 import cutline.core.Marker;
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
-import cutline.runtime.DecidedSnapshot;
-import cutline.runtime.DialFailure;
-import cutline.runtime.HaltCause;
-import cutline.runtime.NodeListener;
-import cutline.runtime.ProcessObserver;
-import cutline.runtime.Warning;
+import cutline.runtime.listener.DecidedSnapshot;
+import cutline.runtime.listener.HaltCause;
+import cutline.runtime.listener.NodeListener;
+import cutline.runtime.listener.ProcessObserver;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.network.DialFailure;
 import cutline.trace.EventDetails;
 import org.jspecify.annotations.Nullable;
 

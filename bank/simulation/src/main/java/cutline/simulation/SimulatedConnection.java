@@ -1,8 +1,8 @@
 package cutline.simulation;
 
-import cutline.runtime.Connection;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Transport;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.Transport;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package cutline.simulation;
 
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
-import cutline.runtime.DialFailure;
-import cutline.runtime.Transport;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Transport;
 import cutline.runtime.node.Endpoint;
 import cutline.simulation.plan.NetworkFaults;
 import cutline.simulation.plan.Operation;

@@ -1,18 +1,20 @@
 package cutline.simulation;
 
+import static cutline.runtime.time.Timed.NEVER;
+
 import com.google.protobuf.ByteString;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.EngineRefusedException;
-import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.OpenSnapshot;
 import cutline.runtime.SnapshotLimits;
-import cutline.runtime.Store;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.listener.OpenSnapshot;
 import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
+import cutline.runtime.store.Store;
 import cutline.simulation.plan.Operation;
 import cutline.trace.EventDetails;
 import java.time.Duration;
@@ -54,7 +56,7 @@ final class SimulatedProcess implements BugInjector.Site {
   private @Nullable NodeAccess<TracedState, TracedTransfer> access;
   private @Nullable TracedBranch branch;
   private int incarnation;
-  private long stepAt = Long.MAX_VALUE;
+  private long stepAt = NEVER;
 
   /** The maximum time that the process takes to react to an event, in nanoseconds. */
   private long reaction = DEFAULT_REACTION;
@@ -187,7 +189,7 @@ final class SimulatedProcess implements BugInjector.Site {
     engine = null;
     access = null;
     branch = null;
-    stepAt = Long.MAX_VALUE;
+    stepAt = NEVER;
     disarm();
     List<SimulatedConnection> ends = List.copyOf(connections);
     connections.clear();
@@ -216,7 +218,7 @@ final class SimulatedProcess implements BugInjector.Site {
 
   void stop() {
     if (isUp()) {
-      down = Long.MAX_VALUE / 2;
+      down = NEVER / 2;
       die(Operation.CrashPoint.BETWEEN_STEPS);
     }
   }
@@ -257,7 +259,7 @@ final class SimulatedProcess implements BugInjector.Site {
     Engine<TracedState, TracedTransfer> current = engine;
     if (current != null && !current.isHalted()) {
       long next = clock.whenShows(current.nextStep());
-      if (next < Long.MAX_VALUE) {
+      if (next < NEVER) {
         stepAt(
             Math.max(next, world.eventQueue.now())
                 + (reaction > DEFAULT_REACTION ? reaction() : 0));
@@ -284,7 +286,7 @@ final class SimulatedProcess implements BugInjector.Site {
     if (current == null || current.isHalted()) {
       return;
     }
-    stepAt = Long.MAX_VALUE;
+    stepAt = NEVER;
     world.countEvent();
     world.network.addToDigest(process);
     if (branch != null && branch.isUnchecked) {

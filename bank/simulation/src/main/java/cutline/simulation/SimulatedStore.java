@@ -1,11 +1,11 @@
 package cutline.simulation;
 
 import cutline.core.SnapshotId;
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
-import cutline.runtime.StoreKey;
-import cutline.runtime.StoreKey.PartKey;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
+import cutline.runtime.store.StoreKey.PartKey;
 import cutline.simulation.plan.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

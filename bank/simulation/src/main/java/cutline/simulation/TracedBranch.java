@@ -1,5 +1,8 @@
 package cutline.simulation;
 
+import static cutline.runtime.time.Timed.AT_ONCE;
+import static cutline.runtime.time.Timed.NEVER;
+
 import cutline.bank.domain.Bank;
 import cutline.bank.domain.BankApplication;
 import cutline.bank.domain.BranchState;
@@ -106,7 +109,7 @@ final class TracedBranch implements EngineApplication<TracedState, TracedTransfe
 
   @Override
   public long nextTick() {
-    return dueAtNextTick.isEmpty() ? Long.MAX_VALUE : Long.MIN_VALUE;
+    return dueAtNextTick.isEmpty() ? NEVER : AT_ONCE;
   }
 
   @Override

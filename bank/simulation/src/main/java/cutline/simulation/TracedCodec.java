@@ -2,8 +2,8 @@ package cutline.simulation;
 
 import cutline.bank.domain.BranchState;
 import cutline.bank.protocol.BankCodec;
-import cutline.runtime.MalformedException;
-import cutline.runtime.MessageCodec;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.MessageCodec;
 import cutline.simulation.plan.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

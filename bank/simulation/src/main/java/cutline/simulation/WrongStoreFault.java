@@ -1,6 +1,6 @@
 package cutline.simulation;
 
-import cutline.runtime.PeerStatus;
+import cutline.runtime.listener.PeerStatus;
 import cutline.simulation.plan.Operation;
 import java.time.Duration;
 import java.util.List;

@@ -13,7 +13,7 @@ import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.core.Topology;
 import cutline.runtime.Sender;
-import cutline.runtime.Warning;
+import cutline.runtime.listener.Warning;
 import cutline.simulation.bug.Bug;
 import cutline.simulation.plan.ChannelMode;
 import cutline.simulation.plan.Fault;

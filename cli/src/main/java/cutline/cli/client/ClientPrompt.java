@@ -12,7 +12,7 @@ import cutline.bank.member.MemberStatus;
 import cutline.cli.snapshots.SnapshotTally;
 import cutline.cli.text.SnapshotText;
 import cutline.cli.text.TextTable;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;

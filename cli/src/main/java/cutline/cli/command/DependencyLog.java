@@ -1,7 +1,7 @@
 package cutline.cli.command;
 
 import cutline.operations.member.WarningLog;
-import cutline.runtime.Ticker;
+import cutline.runtime.time.Ticker;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.logging.Handler;

@@ -1,8 +1,8 @@
 package cutline.cli.command;
 
-import cutline.runtime.Connection;
-import cutline.runtime.Network;
-import cutline.runtime.Transport;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.Network;
+import cutline.runtime.network.Transport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;

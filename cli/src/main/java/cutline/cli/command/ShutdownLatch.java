@@ -1,6 +1,6 @@
 package cutline.cli.command;
 
-import cutline.runtime.HaltCause;
+import cutline.runtime.listener.HaltCause;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 

@@ -5,7 +5,7 @@ import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.core.SnapshotId;
 import cutline.operations.member.OfflineRestore;
-import cutline.runtime.TaggedId;
+import cutline.runtime.listener.TaggedId;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

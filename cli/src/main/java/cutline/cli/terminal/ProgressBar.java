@@ -1,6 +1,6 @@
 package cutline.cli.terminal;
 
-import cutline.runtime.Ticker;
+import cutline.runtime.time.Ticker;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;

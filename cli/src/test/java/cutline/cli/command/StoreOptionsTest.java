@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.cli.testing.CommandResult;
 import cutline.postgres.Schema;
-import cutline.runtime.OtherProcessException;
-import cutline.runtime.Store;
+import cutline.runtime.store.OtherProcessException;
+import cutline.runtime.store.Store;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -3,7 +3,7 @@ package cutline.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.operations.TransportProtocol;
-import cutline.runtime.Network;
+import cutline.runtime.network.Network;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -1,12 +1,12 @@
 package cutline.cli.controller;
 
 import cutline.operations.TransportProtocol;
-import cutline.runtime.Connection;
-import cutline.runtime.DialFailure;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Network;
-import cutline.runtime.Transport;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Network;
+import cutline.runtime.network.Transport;
 import cutline.runtime.wire.Frame;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,10 +2,10 @@ package cutline.api;
 
 import static java.util.Comparator.comparingInt;
 
-import cutline.runtime.Connection;
-import cutline.runtime.DialFailure;
-import cutline.runtime.Network;
-import cutline.runtime.Transport;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Network;
+import cutline.runtime.network.Transport;
 import cutline.runtime.node.Endpoint;
 import java.net.InetSocketAddress;
 import java.time.Duration;

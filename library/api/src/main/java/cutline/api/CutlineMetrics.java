@@ -45,13 +45,16 @@ public final class CutlineMetrics implements MeterBinder {
     for (String peer : node.others) {
       bind(
           registry,
-          Gauge.builder("cutline.channel.backlog", node.backlogs, all -> all.getOrDefault(peer, 0L))
+          Gauge.builder(
+                  "cutline.channel.backlog",
+                  node.gauges.backlogs,
+                  all -> all.getOrDefault(peer, 0L))
               .tag("peer", peer));
       bind(
           registry,
           Gauge.builder(
                   "cutline.channel.blocked",
-                  node.blocked,
+                  node.gauges.blocked,
                   all -> all.getOrDefault(peer, false) ? 1 : 0)
               .tag("peer", peer));
     }
@@ -64,10 +67,10 @@ public final class CutlineMetrics implements MeterBinder {
   }
 
   private static double lag(Node<?, ?, ?> node) {
-    return Math.max(0, System.currentTimeMillis() / 1e3 - node.earliestTimer / 1e9);
+    return Math.max(0, System.currentTimeMillis() / 1e3 - node.gauges.earliestTimer / 1e9);
   }
 
   private static double age(Node<?, ?, ?> node) {
-    return (System.nanoTime() - node.lastSnapshot) / (double) TimeUnit.SECONDS.toNanos(1);
+    return (System.nanoTime() - node.gauges.lastSnapshot) / (double) TimeUnit.SECONDS.toNanos(1);
   }
 }

@@ -5,20 +5,18 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import cutline.runtime.encoding.Scalars;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Member;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.RecordComponent;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Stream;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.type.TypeFactory;
@@ -30,22 +28,6 @@ import tools.jackson.databind.type.TypeFactory;
 final class JsonTypes {
 
   private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
-
-  private static final Set<Class<?>> PLAIN =
-      Set.of(
-          String.class,
-          Boolean.class,
-          Character.class,
-          Byte.class,
-          Short.class,
-          Integer.class,
-          Long.class,
-          Float.class,
-          Double.class,
-          BigInteger.class,
-          BigDecimal.class,
-          UUID.class,
-          URI.class);
 
   private static final Set<Class<?>> HARMLESS =
       Set.of(JsonTypeInfo.class, JsonTypeName.class, JsonSubTypes.class, JsonAlias.class);
@@ -178,7 +160,8 @@ final class JsonTypes {
   private static boolean isPlain(Class<?> type) {
     return type.isPrimitive()
         || type.isEnum()
-        || PLAIN.contains(type)
+        || Scalars.contains(type)
+        || type == URI.class
         || type.getPackageName().equals("java.time");
   }
 

@@ -4,33 +4,32 @@ import cutline.api.RefusedException.Reason;
 import cutline.api.internal.Adapters;
 import cutline.api.internal.Snapshots;
 import cutline.core.SnapshotId;
-import cutline.runtime.DecidedSnapshot;
-import cutline.runtime.HaltCause;
-import cutline.runtime.Network;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.NodeListener;
 import cutline.runtime.Progress;
-import cutline.runtime.Store;
-import cutline.runtime.TaggedId;
-import cutline.runtime.Ticker;
-import cutline.runtime.Transport;
-import cutline.runtime.Warning;
+import cutline.runtime.listener.DecidedSnapshot;
+import cutline.runtime.listener.HaltCause;
+import cutline.runtime.listener.NodeListener;
+import cutline.runtime.listener.TaggedId;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.network.Network;
+import cutline.runtime.network.Transport;
 import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
 import cutline.runtime.node.NodeDriver;
 import cutline.runtime.node.Watchdog;
+import cutline.runtime.process.CallAdmission.Need;
+import cutline.runtime.store.Store;
+import cutline.runtime.time.Ticker;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -78,26 +77,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   private final Network network;
   private final Engine<S, M> engine;
   private final NodeDriver driver;
-  private final NodeActions<S, M> actions;
+  private final Requests<S, M> requests;
+  private final SnapshotActions<S, M> snapshotActions;
   private final Snapshots<S, M> snapshots;
+  private final Connections connections;
   final Set<String> others;
-
-  private final Requests requests = new Requests(this::isNodeThread);
-
-  private final Set<CompletableFuture<@Nullable Void>> awaitingPeers =
-      ConcurrentHashMap.newKeySet();
-
-  final Map<String, Long> backlogs = new ConcurrentHashMap<>();
-  final Map<String, Boolean> blocked = new ConcurrentHashMap<>();
-  private final Set<String> connected = ConcurrentHashMap.newKeySet();
-
-  /** The {@link System#nanoTime} of this node's last complete snapshot, or else of its start. */
-  volatile long lastSnapshot = System.nanoTime();
-
-  private volatile boolean isCurrent;
-
-  /** When the earliest timer is due, in nanoseconds since 1970; {@code Long.MAX_VALUE} if none. */
-  volatile long earliestTimer = Long.MAX_VALUE;
+  final Gauges gauges = new Gauges();
 
   /** See {@link Engine#awaitRival} for {@code hasRival}. */
   Node(
@@ -117,6 +102,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     this.watchdog = watchdog;
     this.others = new TreeSet<>(config.topology().names());
     others.remove(name);
+    this.connections = new Connections(name, others, store, watchdog);
     this.network = network;
     Ticker ticker = Ticker.system();
     engine =
@@ -131,11 +117,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     if (hasRival) {
       engine.awaitRival();
     }
-    isCurrent = others.isEmpty() && !hasRival;
+    gauges.isCurrent = others.isEmpty() && !hasRival;
     store.checkOwner(); // Claims the state, now that it has been loaded.
     engine.convertStore();
-    actions = new NodeActions<>(engine, store, watchdog, requests);
-    snapshots = new Snapshots<>(actions, codec, others, () -> UUID.randomUUID().toString());
+    requests = new Requests<>(engine);
+    snapshotActions = new SnapshotActions<>(engine, watchdog, requests);
+    snapshots = new Snapshots<>(snapshotActions, codec, others, () -> UUID.randomUUID().toString());
     watchdog.attach(engine, this::stop);
     endpoint.attach(engine);
     driver = new NodeDriver(name, engine, ticker);
@@ -158,12 +145,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    */
   public <T extends @Nullable Object> CompletableFuture<T> call(
       BiFunction<A, Context<M>, T> action) {
-    return actions.change(access -> action.apply(application, Adapters.toApi(access, CLOCK)));
+    return requests.change(access -> action.apply(application, Adapters.toApi(access, CLOCK)));
   }
 
   /** Like {@link #call}, for an action without a result. */
   public CompletableFuture<@Nullable Void> run(BiConsumer<A, Context<M>> action) {
-    return actions.apply(access -> action.accept(application, Adapters.toApi(access, CLOCK)));
+    return requests.apply(access -> action.accept(application, Adapters.toApi(access, CLOCK)));
   }
 
   /**
@@ -175,45 +162,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     timeout expires
    */
   public CompletableFuture<@Nullable Void> awaitPeers(Duration timeout) {
-    return requests.query(() -> {
-      CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
-      awaitingPeers.add(ready);
-      peersChanged();
-      requests.whileOverdue(
-          ready,
-          timeout,
-          () -> {
-            Set<String> missing = new TreeSet<>(others);
-            connectedPeers().forEach(missing::remove);
-            if (missing.isEmpty()) {
-              ready.complete(null);
-            } else {
-              String reason =
-                  "%s is not connected to %s".formatted(name, String.join(", ", missing));
-              ready.completeExceptionally(new RefusedException(Reason.PEER_OFFLINE, reason));
-            }
-          });
-      return ready.whenComplete((result, failure) -> awaitingPeers.remove(ready));
-    });
+    return requests.start(Need.NOTHING, true, () -> connections.awaitAll(requests, timeout));
   }
 
   /** Returns the names of the nodes that this node is connected to now, sorted. */
   public List<String> connectedPeers() {
-    return isCutOff(store, watchdog) ? List.of() : connected.stream().sorted().toList();
-  }
-
-  /**
-   * A node that hangs, or waits for its database, loses its connections, although its thread can't
-   * notice that yet.
-   */
-  static boolean isCutOff(Store store, Watchdog watchdog) {
-    return (store.isRemote() && store.waitReason() != null) || watchdog.isHung();
-  }
-
-  private void peersChanged() {
-    if (connectedPeers().containsAll(others)) {
-      awaitingPeers.forEach(ready -> ready.complete(null));
-    }
+    return connections.list();
   }
 
   /**
@@ -227,7 +181,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     fails, the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
-    return requests.query(() -> snapshots.snapshot(timeout).thenApply(this::noteSnapshot));
+    return requests.start(
+        Need.CURRENT_STATE, true, () -> snapshots.snapshot(timeout).thenApply(this::noteSnapshot));
   }
 
   /**
@@ -239,11 +194,14 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     snapshot fails, the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<String> checkpoint(Duration timeout) {
-    return requests.query(() -> snapshots.checkpoint(timeout).thenApply(this::noteSnapshot));
+    return requests.start(
+        Need.CURRENT_STATE,
+        true,
+        () -> snapshots.checkpoint(timeout).thenApply(this::noteSnapshot));
   }
 
   private <T> T noteSnapshot(T result) {
-    lastSnapshot = System.nanoTime();
+    gauges.lastSnapshot = System.nanoTime();
     return result;
   }
 
@@ -256,8 +214,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * list a snapshot only once it has reconnected to that snapshot's initiator.
    */
   public CompletableFuture<List<String>> restorable() {
-    return requests.query(() ->
-        actions.call(access -> access.restorable().stream().map(TaggedId::toString).toList()));
+    return requests.read(access -> access.restorable().stream().map(TaggedId::toString).toList());
   }
 
   /**
@@ -271,13 +228,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     changes, and the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<@Nullable Void> restore(String snapshot) {
-    return requests.change(() -> snapshots.restore(snapshot));
+    return requests.start(Need.CURRENT_STATE, false, () -> snapshots.restore(snapshot));
   }
 
   /** Returns the channels to this node that are blocked, sorted by sender. */
   public CompletableFuture<List<BlockedChannel<M>>> blockedChannels() {
-    return requests.query(() ->
-        actions.call(access -> access.blockedMessages().stream().map(Adapters::toApi).toList()));
+    return requests.read(access -> access.blockedMessages().stream().map(Adapters::toApi).toList());
   }
 
   /**
@@ -289,8 +245,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * @return a future that fails with a {@link RefusedException} if there is no such message
    */
   public CompletableFuture<byte[]> blockedBytes(String id) {
-    return requests.query(
-        () -> actions.call(access -> Adapters.bytesOf(id, access.blockedMessages())));
+    return requests.read(access -> Adapters.bytesOf(id, access.blockedMessages()));
   }
 
   /**
@@ -301,7 +256,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     the delivery fails again
    */
   public CompletableFuture<@Nullable Void> retry(String id) {
-    return actions.apply(access -> access.retry(id));
+    return requests.apply(access -> access.retry(id));
   }
 
   /**
@@ -312,7 +267,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * @return a future that fails with a {@link RefusedException} if there is no such message
    */
   public CompletableFuture<@Nullable Void> drop(String id) {
-    return actions.apply(access -> access.drop(id));
+    return requests.apply(access -> access.drop(id));
   }
 
   /**
@@ -321,7 +276,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * get rid of it, call {@link Context#cancelTimer}.
    */
   public CompletableFuture<SortedMap<String, String>> blockedTimers() {
-    return requests.query(() -> actions.call(NodeAccess::blockedTimers));
+    return requests.read(NodeAccess::blockedTimers);
   }
 
   /**
@@ -331,11 +286,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     blocked
    */
   public CompletableFuture<@Nullable Void> retryTimer(String key) {
-    return actions.apply(access -> access.retryTimer(key));
-  }
-
-  private boolean isNodeThread() {
-    return engine.isEngineThread();
+    return requests.apply(access -> access.retryTimer(key));
   }
 
   /**
@@ -348,11 +299,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * outage of its database.
    */
   public boolean isUp() {
-    return !requests.isStopping()
+    return engine.admission().ifStopped() == null
         && !engine.isHalted()
         && !watchdog.isHung()
         && store.waitReason() == null
-        && isCurrent;
+        && gauges.isCurrent;
   }
 
   /**
@@ -376,8 +327,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   @Override
   public void close() {
     String reason = name + " is closed";
-    requests.refuseNew(reason);
-    if (!isNodeThread()) {
+    engine.admission().stop(reason);
+    if (!engine.isEngineThread()) {
       Drain drain = new Drain(engine, watchdog);
       drain.await(() -> !snapshots.isRestoring());
       drain.await(driver.stop()::isDone);
@@ -394,14 +345,17 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   private void end(String reason, boolean isFailure, boolean freesResources) {
     var unused = driver.stop();
     watchdog.close();
-    actions.abandon(reason);
+    engine.admission().stop(reason);
+    OutcomeUnknownException unknown = new OutcomeUnknownException(reason);
+    engine.abandon(unknown);
+    snapshotActions.abandon(unknown);
     store.stopWaiting();
     try (Store freed = freesResources ? store : null) {
       if (freed != null) {
         network.close();
       }
     } finally {
-      connected.clear();
+      connections.clear();
       requests.end(reason, isFailure);
     }
   }
@@ -416,14 +370,14 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
     @Override
     public void measured(String peer, long backlog, boolean isBlocked) {
-      backlogs.put(peer, backlog);
-      blocked.put(peer, isBlocked);
+      gauges.backlogs.put(peer, backlog);
+      gauges.blocked.put(peer, isBlocked);
     }
 
     @Override
     public void measuredSelf(long earliest, boolean mayConfirm) {
-      earliestTimer = earliest;
-      isCurrent = mayConfirm;
+      gauges.earliestTimer = earliest;
+      gauges.isCurrent = mayConfirm;
     }
 
     @Override
@@ -453,14 +407,13 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
     @Override
     public void connected(String peer) {
-      connected.add(peer);
-      peersChanged();
+      connections.add(peer);
       LOG.log(Level.INFO, "{0} is connected to {1}", name, peer);
     }
 
     @Override
     public void disconnected(String peer) {
-      connected.remove(peer);
+      connections.remove(peer);
       LOG.log(
           Level.INFO,
           "{0} has lost the connection to {1}; new messages wait until {1} is back",

@@ -3,11 +3,11 @@ package cutline.api;
 import cutline.api.internal.Origin;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
-import cutline.runtime.Network;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.Store;
+import cutline.runtime.network.Network;
 import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.Watchdog;
+import cutline.runtime.store.Store;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -59,7 +59,7 @@ record NodeStart<S, M, A extends Application<S, M>>(
     network.listen(
         address,
         connection -> {
-          if (Node.isCutOff(store, watchdog)) {
+          if (Connections.isCutOff(store, watchdog)) {
             connection.close(); // Otherwise, the peer would wait for a hello.
           }
           return endpoint.accepted(connection);

@@ -1,9 +1,10 @@
 package cutline.api;
 
-import cutline.runtime.Connection;
-import cutline.runtime.DialFailure;
-import cutline.runtime.Network;
-import cutline.runtime.Transport;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.HostAndPort;
+import cutline.runtime.network.Network;
+import cutline.runtime.network.Transport;
 import cutline.runtime.node.Endpoint;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,17 +14,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Dials peers that may run at any of several addresses, or of several addresses of a name. */
 final class PeerAddresses implements Transport {
-
-  /**
-   * Unlike {@code URI}, this pattern accepts underscores, which are common in containers' names.
-   */
-  private static final Pattern ADDRESS = Pattern.compile("([\\w.-]+|\\[[\\w:.%]+]):(\\d{1,5})");
 
   /** A name's addresses can keep changing, so the oldest winners are forgotten. */
   private static final int MAX_WINNERS = 32;
@@ -56,12 +50,12 @@ final class PeerAddresses implements Transport {
   }
 
   private static InetSocketAddress parseOne(String peer, String address) {
-    Matcher parts = ADDRESS.matcher(address);
-    if (!parts.matches() || Integer.parseInt(parts.group(2)) > 65_535) {
-      throw new IllegalArgumentException(
-          "the address of %s is '%s', not host:port".formatted(peer, address));
-    }
-    return InetSocketAddress.createUnresolved(parts.group(1), Integer.parseInt(parts.group(2)));
+    return HostAndPort.parse(address)
+        .filter(parsed -> parsed.port() <= 65_535)
+        .map(HostAndPort::unresolved)
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the address of %s is '%s', not host:port".formatted(peer, address)));
   }
 
   /** Returns the addresses of a name that has several. Otherwise, messages should show the name. */

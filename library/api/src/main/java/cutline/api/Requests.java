@@ -2,7 +2,12 @@ package cutline.api;
 
 import cutline.api.RefusedException.Reason;
 import cutline.api.internal.Adapters;
+import cutline.runtime.EngineRefusedException;
+import cutline.runtime.node.Engine;
+import cutline.runtime.node.NodeAccess;
+import cutline.runtime.process.CallAdmission.Need;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,8 +17,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,20 +27,14 @@ import org.jspecify.annotations.Nullable;
  * the node's thread, so that callbacks can't block it. The threads for results and timeouts belong
  * to the node, because other code in the JVM can keep the common pool busy.
  */
-final class Requests {
-
-  /** This many requests take about a third of a heap of 256 MB. */
-  static final int MAX_PENDING = 131_072;
-
-  private static final String TOO_MANY =
-      "%,d calls are already waiting (the maximum): try again later".formatted(MAX_PENDING);
+final class Requests<S, M> {
 
   private static final long OVERDUE_INTERVAL = Duration.ofMillis(250).toNanos();
 
   /** A few threads, so that one slow callback doesn't delay all other results. */
   private static final int RESULT_THREADS = 4;
 
-  private final BooleanSupplier isNodeThread;
+  private final Engine<S, M> engine;
   private final ForkJoinPool results =
       new ForkJoinPool(RESULT_THREADS, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, true);
   private final ScheduledThreadPoolExecutor timer =
@@ -46,15 +45,12 @@ final class Requests {
 
   private final Set<Pending<?>> pending = ConcurrentHashMap.newKeySet();
 
-  /** Why new requests are refused, in a sentence; {@code null} while the node accepts them. */
-  private final AtomicReference<@Nullable String> stopReason = new AtomicReference<>();
-
   private final AtomicBoolean hasEnded = new AtomicBoolean();
 
   private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
-  Requests(BooleanSupplier isNodeThread) {
-    this.isNodeThread = isNodeThread;
+  Requests(Engine<S, M> engine) {
+    this.engine = engine;
     timer.setRemoveOnCancelPolicy(true);
   }
 
@@ -66,26 +62,40 @@ final class Requests {
     var unused = future.whenComplete((result, failure) -> task.cancel(false));
   }
 
-  /** Starts a request that changes nothing, so that its outcome is never unknown. */
-  <T extends @Nullable Object> CompletableFuture<T> query(Supplier<CompletableFuture<T>> request) {
-    return start(request, true);
+  /** Runs an action that changes nothing on the node's thread. */
+  <T extends @Nullable Object> CompletableFuture<T> read(Function<NodeAccess<S, M>, T> action) {
+    return start(Need.CURRENT_STATE, true, () -> engine.call(Need.CURRENT_STATE, action));
   }
 
-  /** Starts a request that may change something. */
-  <T extends @Nullable Object> CompletableFuture<T> change(Supplier<CompletableFuture<T>> request) {
-    return start(request, false);
+  /** Runs an action that may change something on the node's thread. */
+  <T extends @Nullable Object> CompletableFuture<T> change(Function<NodeAccess<S, M>, T> action) {
+    return start(Need.LASTING_STATE, false, () -> engine.call(Need.LASTING_STATE, action));
   }
 
-  private <T extends @Nullable Object> CompletableFuture<T> start(
-      Supplier<CompletableFuture<T>> request, boolean isQuery) {
-    if (isNodeThread.getAsBoolean()) {
+  /** Like {@link #change}, for an action without a result. */
+  CompletableFuture<@Nullable Void> apply(Consumer<NodeAccess<S, M>> action) {
+    return this.<@Nullable Void>change(access -> {
+      action.accept(access);
+      return null;
+    });
+  }
+
+  /**
+   * Starts a request, unless it is refused on arrival.
+   *
+   * @param isQuery whether the request changes nothing, so that its outcome is never unknown
+   */
+  <T extends @Nullable Object> CompletableFuture<T> start(
+      Need need, boolean isQuery, Supplier<CompletableFuture<T>> request) {
+    if (engine.isEngineThread()) {
       throw new IllegalStateException(
           "an application must not call its own node: use the context instead, and never block");
-    } else if (isStopping()) {
-      return CompletableFuture.failedFuture(stopped());
-    } else if (pending.size() >= MAX_PENDING) {
-      return CompletableFuture.failedFuture(new RefusedException(Reason.BUSY, TOO_MANY));
     }
+    EngineRefusedException refusal = engine.admission().onArrival(need, pending.size());
+    if (refusal != null) {
+      return CompletableFuture.failedFuture(Adapters.forUser(refusal));
+    }
+
     Pending<T> added = new Pending<>(request.get(), isQuery);
     pending.add(added);
     var unused = added.source.whenCompleteAsync(added::passOn, results);
@@ -123,9 +133,8 @@ final class Requests {
     }
   }
 
-  /** Returns the refusal for a request that hasn't begun before {@link #refuseNew}. */
-  RefusedException stopped() {
-    return new RefusedException(Reason.STOPPED, String.valueOf(stopReason.get()));
+  private Throwable stopped() {
+    return Adapters.forUser(Objects.requireNonNull(engine.admission().ifStopped()));
   }
 
   /** Returns a future that {@link #end} completes. */
@@ -133,21 +142,12 @@ final class Requests {
     return ended.copy();
   }
 
-  boolean isStopping() {
-    return stopReason.get() != null;
-  }
-
-  /** Refuses all later requests. Only the first reason counts. */
-  void refuseNew(String reason) {
-    stopReason.compareAndSet(null, reason);
-  }
-
   /**
    * Refuses the requests that are still pending, so first end those that may have taken effect.
    * Only the first call has an effect.
    */
   void end(String reason, boolean isFailure) {
-    refuseNew(reason);
+    engine.admission().stop(reason);
     if (hasEnded.getAndSet(true)) {
       return;
     }

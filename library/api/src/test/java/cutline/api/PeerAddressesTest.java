@@ -3,10 +3,10 @@ package cutline.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.netty.ConnectionLimits;
-import cutline.runtime.Connection;
-import cutline.runtime.DialFailure;
-import cutline.runtime.Network;
-import cutline.runtime.Transport;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Network;
+import cutline.runtime.network.Transport;
 import cutline.runtime.node.Endpoint;
 import cutline.tcp.TcpNetwork;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package cutline.postgres;
 
 import static cutline.postgres.Database.ANSWER_TIMEOUT;
 
-import cutline.runtime.Store.StoreException;
+import cutline.runtime.store.Store.StoreException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package cutline.postgres;
 
-import cutline.runtime.Store.StoreException;
+import cutline.runtime.store.Store.StoreException;
 import java.util.List;
 import java.util.Optional;
 

@@ -3,10 +3,10 @@ package cutline.postgres;
 import static cutline.postgres.Database.ANSWER_TIMEOUT;
 
 import cutline.postgres.Statements.Head;
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
-import cutline.runtime.Store.StoreException;
-import cutline.runtime.Utf8Keys;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.Store.StoreException;
+import cutline.runtime.store.Utf8Keys;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.Arrays;

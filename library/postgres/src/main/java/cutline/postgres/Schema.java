@@ -3,7 +3,7 @@ package cutline.postgres;
 import static cutline.postgres.Database.ANSWER_TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import cutline.runtime.Store.StoreException;
+import cutline.runtime.store.Store.StoreException;
 import java.net.URLDecoder;
 import java.sql.SQLException;
 import java.util.List;

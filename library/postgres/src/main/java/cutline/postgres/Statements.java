@@ -1,7 +1,7 @@
 package cutline.postgres;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Utf8Keys;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Utf8Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
 import cutline.servers.PostgresCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -12,8 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import cutline.runtime.Store;
 import cutline.runtime.contract.Contents;
+import cutline.runtime.store.Store;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
 import java.util.HashSet;

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
 import cutline.servers.PostgresCluster;
 import java.sql.Connection;
 import java.sql.SQLException;

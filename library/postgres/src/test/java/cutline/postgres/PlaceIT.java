@@ -8,8 +8,8 @@ import static cutline.postgres.Databases.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import cutline.runtime.Store;
 import cutline.runtime.contract.Contents;
+import cutline.runtime.store.Store;
 import cutline.servers.PostgresCluster;
 import java.util.ArrayList;
 import java.util.List;

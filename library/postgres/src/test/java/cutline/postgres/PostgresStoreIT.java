@@ -11,11 +11,11 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
-import cutline.runtime.Store.StoreException;
 import cutline.runtime.contract.Contents;
 import cutline.runtime.contract.StoreContract;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.Store.StoreException;
 import cutline.servers.Ports;
 import cutline.servers.PostgresCluster;
 import java.io.IOException;

@@ -11,8 +11,8 @@ import static cutline.postgres.Schema.OF_SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import cutline.runtime.Store;
 import cutline.runtime.contract.Contents;
+import cutline.runtime.store.Store;
 import cutline.servers.Ports;
 import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;

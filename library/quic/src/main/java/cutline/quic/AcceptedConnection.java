@@ -1,7 +1,6 @@
 package cutline.quic;
 
 import cutline.netty.Admission;
-import cutline.netty.Rejection;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.quic.QuicChannel;
@@ -37,9 +36,7 @@ final class AcceptedConnection extends QuicConnection {
     if (opened) {
       super.handle(message);
     } else if (message instanceof Control.Open) {
-      if (!checkVersion()) {
-        return;
-      }
+
       opened = true;
       sendControl(new Control.Opened());
       startHeartbeat(this::isPaused); // Unread data may block the dialer's heartbeat.
@@ -47,10 +44,5 @@ final class AcceptedConnection extends QuicConnection {
     } else {
       throw new CorruptedFrameException("its first control message is not Open");
     }
-  }
-
-  @Override
-  void versionsDiffer(String why) {
-    admission.rejections.count(remote(), Rejection.VERSION, why);
   }
 }

@@ -1,6 +1,6 @@
 package cutline.quic;
 
-import cutline.runtime.Connection;
+import cutline.runtime.network.Connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.CorruptedFrameException;

@@ -3,8 +3,8 @@ package cutline.quic;
 import cutline.netty.ConnectionLimits;
 import cutline.netty.Rejection;
 import cutline.netty.Rejections;
-import cutline.runtime.DialFailure;
-import cutline.runtime.Transport;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Transport;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.CorruptedFrameException;
@@ -42,9 +42,7 @@ final class DialedConnection extends QuicConnection {
   }
 
   void begin() {
-    if (!checkVersion()) {
-      return;
-    }
+
     Future<QuicStreamChannel> stream =
         channel.createStream(QuicStreamType.BIDIRECTIONAL, controlStream());
     if (!stream.isSuccess()) {
@@ -60,12 +58,6 @@ final class DialedConnection extends QuicConnection {
             .schedule(() -> tooSilent(why), limits.silence().toNanos(), TimeUnit.NANOSECONDS);
     sendControl(new Control.Open());
     startHeartbeat(() -> true);
-  }
-
-  @Override
-  void versionsDiffer(String why) {
-    rejections.count(remote(), Rejection.VERSION, why);
-    fail(why);
   }
 
   private void tooSilent(String why) {

@@ -6,10 +6,9 @@ import cutline.netty.Frames;
 import cutline.netty.NettyConnection;
 import cutline.netty.NettyNetwork;
 import cutline.netty.Rejections;
-import cutline.runtime.Connection;
-import cutline.runtime.Transport;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.Transport;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,7 +16,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicChannel;
-import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamLimitChangedEvent;
@@ -165,21 +163,6 @@ abstract class QuicConnection extends NettyConnection {
     stream.updatePriority(URGENT);
   }
 
-  /**
-   * Returns false if the peer is older, and closes the connection with our version as the error
-   * code.
-   */
-  final boolean checkVersion() {
-    int version = QuicTls.version(Objects.requireNonNull(channel.sslEngine()));
-    if (version != NettyNetwork.VERSION) {
-      versionsDiffer(NettyNetwork.otherVersion(version));
-      channel.close(true, NettyNetwork.VERSION, Unpooled.EMPTY_BUFFER);
-    }
-    return version == NettyNetwork.VERSION;
-  }
-
-  abstract void versionsDiffer(String why);
-
   /** Starts delivering frames. Call this method when both sides have agreed to the connection. */
   final void receive(Function<Connection, Transport.Receiver> receivers) {
     open(
@@ -324,10 +307,6 @@ abstract class QuicConnection extends NettyConnection {
   public final void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof QuicStreamLimitChangedEvent) {
       drain();
-    } else if (event instanceof QuicConnectionCloseEvent close
-        && close.isApplicationClose()
-        && close.error() > NettyNetwork.VERSION) {
-      versionsDiffer(NettyNetwork.otherVersion(close.error()));
     }
     context.fireUserEventTriggered(event);
   }

@@ -6,7 +6,7 @@ import cutline.netty.ConnectionLimits;
 import cutline.netty.Credentials;
 import cutline.netty.NettyNetwork;
 import cutline.netty.Sockets;
-import cutline.runtime.Transport;
+import cutline.runtime.network.Transport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

@@ -7,9 +7,6 @@ import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import java.util.Arrays;
-import java.util.stream.IntStream;
-import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,28 +17,11 @@ final class QuicTls {
 
   /** QUIC's exceptions don't say why a handshake has failed, so this names the likely reasons. */
   static final String UNTRUSTED =
-      "a certificate is not trusted: check its authority, its expiry and both machines' clocks";
+      "a certificate is not trusted (check its authority, its expiry and both machines' clocks), or the peer runs another version of Cutline";
 
-  private static final String PREFIX = "cutline/";
-
-  /**
-   * Earlier versions are offered too, because a failed handshake wouldn't tell us which version the
-   * peer speaks.
-   */
-  private static final String[] PROTOCOLS =
-      IntStream.iterate(NettyNetwork.VERSION, version -> version > 0, version -> version - 1)
-          .mapToObj(version -> PREFIX + version)
-          .toArray(String[]::new);
+  private static final String PROTOCOL = "cutline/" + NettyNetwork.VERSION;
 
   private QuicTls() {}
-
-  /** Returns the highest version that both sides have offered, or 0 if there is none. */
-  static int version(SSLEngine engine) {
-    String agreed = engine.getApplicationProtocol();
-    return Arrays.asList(PROTOCOLS).contains(agreed)
-        ? Integer.parseInt(agreed.substring(PREFIX.length()))
-        : 0;
-  }
 
   static QuicSslContext server(@Nullable Credentials credentials) {
     QuicSslContextBuilder builder =
@@ -53,7 +33,7 @@ final class QuicTls {
                     credentials.file(Credentials.CERTIFICATE))
                 .trustManager(credentials.file(Credentials.AUTHORITY))
                 .clientAuth(ClientAuth.REQUIRE);
-    return builder.applicationProtocols(PROTOCOLS).build();
+    return builder.applicationProtocols(PROTOCOL).build();
   }
 
   static QuicSslContext client(@Nullable Credentials credentials) {
@@ -67,7 +47,7 @@ final class QuicTls {
           .trustManager(credentials.file(Credentials.AUTHORITY))
           .endpointIdentificationAlgorithm(null);
     }
-    return builder.applicationProtocols(PROTOCOLS).build();
+    return builder.applicationProtocols(PROTOCOL).build();
   }
 
   private static QuicSslContextBuilder anonymous() {

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import cutline.netty.ConnectionLimits;
 import cutline.netty.NettyServer;
-import cutline.runtime.Transport;
 import cutline.runtime.contract.Dial;
 import cutline.runtime.contract.End;
+import cutline.runtime.network.Transport;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

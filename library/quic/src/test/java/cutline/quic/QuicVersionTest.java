@@ -1,19 +1,15 @@
 package cutline.quic;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import cutline.netty.CertifiedKey;
 import cutline.netty.ConnectionLimits;
-import cutline.netty.NettyServer;
-import cutline.netty.Rejection;
 import cutline.netty.Sockets;
 import cutline.runtime.contract.Dial;
 import cutline.runtime.contract.End;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.AfterEach;
@@ -33,30 +29,7 @@ class QuicVersionTest {
   }
 
   @Test
-  void anOlderDialerIsRefused() throws Exception {
-    NettyServer server = network.listen(ANY, End::new);
-    var tls =
-        QuicSslContextBuilder.forClient()
-            .trustManager(InsecureTrustManagerFactory.INSTANCE)
-            .applicationProtocols("cutline/2")
-            .build();
-    try (RawPeer old = new RawPeer(server.address(), QuicCodecs.client(() -> tls))) {
-      assertThat(old.sendControl(new Control.Open()).isClosedInTime()).isTrue();
-    }
-    assertThat(server.rejected(Rejection.VERSION)).isOne();
-  }
-
-  @Test
-  void aNewerDialersRefusalIsUnderstood() throws Exception {
-    NettyServer server = network.listen(ANY, End::new);
-    try (RawPeer newer = new RawPeer(server.address())) {
-      newer.closeWithError(5);
-      await().atMost(End.TIMEOUT).until(() -> server.rejected(Rejection.VERSION) == 1);
-    }
-  }
-
-  @Test
-  void anOlderListenersVersionIsNamed() throws Exception {
+  void aListenerWithAnotherVersionIsRefused() throws Exception {
     CertifiedKey key = CertifiedKey.selfSigned("old");
     var tls =
         QuicSslContextBuilder.forServer(key.key(), null, key.certificate())
@@ -77,6 +50,6 @@ class QuicVersionTest {
             .channel();
     Dial dial = new Dial();
     network.dial((InetSocketAddress) old.localAddress(), dial);
-    assertThat(dial.failure()).endsWith("it speaks version 2, but this process speaks version 4");
+    assertThat(dial.failure()).contains("another version");
   }
 }

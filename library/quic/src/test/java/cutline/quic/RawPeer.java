@@ -152,10 +152,6 @@ final class RawPeer implements AutoCloseable {
     return this;
   }
 
-  void closeWithError(int code) throws InterruptedException {
-    channel.close(true, code, Unpooled.EMPTY_BUFFER).await();
-  }
-
   boolean isClosedInTime() throws InterruptedException {
     return channel.closeFuture().await(30, TimeUnit.SECONDS);
   }

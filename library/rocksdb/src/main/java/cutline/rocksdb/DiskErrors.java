@@ -1,9 +1,8 @@
 package cutline.rocksdb;
 
-import cutline.runtime.Store.StoreException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.NotDirectoryException;
+import cutline.runtime.files.FileErrors;
+import cutline.runtime.store.Store.StoreException;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -58,12 +57,8 @@ final class DiskErrors {
   }
 
   private static String reason(Exception cause) {
-    String message = String.valueOf(cause.getMessage());
-    return switch (cause) {
-      case AccessDeniedException unused -> message + ": Permission denied";
-      case FileAlreadyExistsException unused -> message + ": Not a directory";
-      case NotDirectoryException unused -> message + ": Not a directory";
-      default -> message;
-    };
+    return cause instanceof IOException failed
+        ? FileErrors.text(failed)
+        : String.valueOf(cause.getMessage());
   }
 }

@@ -2,7 +2,7 @@ package cutline.rocksdb;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.rocksdb.WriteAheadLog.End;
-import cutline.runtime.Store.StoreException;
+import cutline.runtime.store.Store.StoreException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;

@@ -3,8 +3,8 @@ package cutline.rocksdb;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import cutline.runtime.Store.StoreException;
 import cutline.runtime.files.PrivateFiles;
+import cutline.runtime.store.Store.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;

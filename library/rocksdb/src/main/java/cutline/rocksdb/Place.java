@@ -2,8 +2,8 @@ package cutline.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import cutline.runtime.Store.StoreException;
 import cutline.runtime.files.Directories;
+import cutline.runtime.store.Store.StoreException;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package cutline.rocksdb;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
-import cutline.runtime.Utf8Keys;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.Utf8Keys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

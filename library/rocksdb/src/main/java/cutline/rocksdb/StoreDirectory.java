@@ -5,9 +5,9 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import cutline.runtime.Store.StoreException;
 import cutline.runtime.files.Directories;
 import cutline.runtime.files.PrivateFiles;
+import cutline.runtime.store.Store.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

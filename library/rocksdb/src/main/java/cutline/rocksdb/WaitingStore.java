@@ -1,8 +1,8 @@
 package cutline.rocksdb;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
-import cutline.runtime.Store.StoreException;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.Store.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;

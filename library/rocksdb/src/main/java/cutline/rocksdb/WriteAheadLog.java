@@ -1,6 +1,6 @@
 package cutline.rocksdb;
 
-import cutline.runtime.Store.StoreException;
+import cutline.runtime.store.Store.StoreException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package cutline.rocksdb;
 
 import com.google.protobuf.CodedInputStream;
 import cutline.rocksdb.WriteAheadLog.End;
-import cutline.runtime.Store.StoreException;
+import cutline.runtime.store.Store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package cutline.rocksdb;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import cutline.runtime.EngineApplication;
-import cutline.runtime.MessageCodec;
 import cutline.runtime.Sender;
+import cutline.runtime.encoding.MessageCodec;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;

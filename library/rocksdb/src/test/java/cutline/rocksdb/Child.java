@@ -2,10 +2,10 @@ package cutline.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
-import cutline.runtime.Store.StoreException;
 import cutline.runtime.contract.Contents;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.Store.StoreException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;

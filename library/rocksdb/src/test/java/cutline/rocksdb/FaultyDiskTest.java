@@ -3,8 +3,8 @@ package cutline.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import cutline.runtime.Store.StoreException;
 import cutline.runtime.contract.Contents;
+import cutline.runtime.store.Store.StoreException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package cutline.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
-import cutline.runtime.Store.StoreException;
 import cutline.runtime.contract.Contents;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.Store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

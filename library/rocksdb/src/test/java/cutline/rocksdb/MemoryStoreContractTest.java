@@ -1,8 +1,8 @@
 package cutline.rocksdb;
 
-import cutline.runtime.Store;
 import cutline.runtime.contract.StoreContract;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.store.Store;
 
 class MemoryStoreContractTest extends StoreContract {
 

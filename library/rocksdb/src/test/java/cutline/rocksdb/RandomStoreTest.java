@@ -3,9 +3,9 @@ package cutline.rocksdb;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.Batch;
 import cutline.runtime.contract.Contents;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.store.Batch;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;

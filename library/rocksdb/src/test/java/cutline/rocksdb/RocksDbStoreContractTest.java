@@ -1,8 +1,8 @@
 package cutline.rocksdb;
 
-import cutline.runtime.Store;
-import cutline.runtime.Store.StoreException;
 import cutline.runtime.contract.StoreContract;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.Store.StoreException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 

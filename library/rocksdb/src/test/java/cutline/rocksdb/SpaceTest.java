@@ -2,8 +2,8 @@ package cutline.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.Batch;
 import cutline.runtime.contract.Contents;
+import cutline.runtime.store.Batch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

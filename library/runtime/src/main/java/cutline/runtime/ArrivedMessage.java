@@ -2,6 +2,9 @@ package cutline.runtime;
 
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.MessageCodec;
+import cutline.runtime.store.StoreKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

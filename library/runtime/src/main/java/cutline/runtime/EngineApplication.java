@@ -1,5 +1,8 @@
 package cutline.runtime;
 
+import static cutline.runtime.time.Timed.NEVER;
+
+import cutline.runtime.time.Timed;
 import java.util.Optional;
 
 /**
@@ -35,9 +38,9 @@ public interface EngineApplication<S, M> {
    */
   default void tick(long now, Sender<M> sender) {}
 
-  /** Returns when {@link #tick} must be called next; {@code Long.MAX_VALUE} for never. */
+  /** Returns when {@link #tick} must be called next; {@link Timed#NEVER} if it needn't be. */
   default long nextTick() {
-    return Long.MAX_VALUE;
+    return NEVER;
   }
 
   /**

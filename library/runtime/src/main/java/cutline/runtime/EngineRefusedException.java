@@ -21,7 +21,13 @@ public final class EngineRefusedException extends RuntimeException {
     /** The work started, but had to be abandoned. */
     FAILED,
     /** This process was started from an old copy of its state. */
-    OUTDATED_STATE
+    OUTDATED_STATE,
+    /** The disk is full. */
+    STORE_FULL,
+    /** The process is waiting for its database. */
+    STORE_UNAVAILABLE,
+    /** The process has stopped, or is being closed. */
+    STOPPED
   }
 
   private final Kind kind;

@@ -1,6 +1,6 @@
 package cutline.netty;
 
-import cutline.runtime.Transport;
+import cutline.runtime.network.Transport;
 import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.Future;

@@ -1,7 +1,7 @@
 package cutline.netty;
 
-import cutline.runtime.Identity;
 import cutline.runtime.files.PrivateFiles;
+import cutline.runtime.network.Identity;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.NotSslRecordException;

@@ -1,6 +1,6 @@
 package cutline.netty;
 
-import cutline.runtime.Connection;
+import cutline.runtime.network.Connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;

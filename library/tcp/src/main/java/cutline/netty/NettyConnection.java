@@ -1,9 +1,9 @@
 package cutline.netty;
 
-import cutline.runtime.Connection;
-import cutline.runtime.Identity;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Transport;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.Identity;
+import cutline.runtime.network.Transport;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -1,9 +1,9 @@
 package cutline.netty;
 
-import cutline.runtime.DialFailure;
-import cutline.runtime.Network;
-import cutline.runtime.Transport;
-import cutline.runtime.UserKey;
+import cutline.runtime.files.UserKey;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Network;
+import cutline.runtime.network.Transport;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -154,11 +154,6 @@ public abstract class NettyNetwork implements Network {
     return cause instanceof IOException && address.getPort() >= FIRST_UNPRIVILEGED_PORT
         ? port + " is taken"
         : "cannot listen on " + port + ": " + cause.getMessage();
-  }
-
-  /** Returns the reason for refusing a peer that speaks this version. */
-  public static String otherVersion(int version) {
-    return "it speaks version " + version + ", but this process speaks version " + VERSION;
   }
 
   /** The address is {@code null} if the peer left before its connection was accepted. */

@@ -1,6 +1,6 @@
 package cutline.netty;
 
-import cutline.runtime.Network;
+import cutline.runtime.network.Network;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 

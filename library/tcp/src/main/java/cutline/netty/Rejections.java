@@ -1,6 +1,6 @@
 package cutline.netty;
 
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
 import java.lang.System.Logger.Level;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package cutline.netty;
 
-import cutline.runtime.UserKey;
+import cutline.runtime.files.UserKey;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -5,8 +5,8 @@ import cutline.netty.Credentials;
 import cutline.netty.NettyNetwork;
 import cutline.netty.Rejection;
 import cutline.netty.Rejections;
-import cutline.runtime.Connection;
-import cutline.runtime.Transport;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.Transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -58,7 +58,10 @@ abstract class Handshake extends ByteToMessageDecoder {
         agreed(context);
       } else {
         in.skipBytes(in.readableBytes());
-        reject(context, Rejection.VERSION, NettyNetwork.otherVersion(version));
+        reject(
+            context,
+            Rejection.VERSION,
+            "it speaks version " + version + ", but this process speaks version " + VERSION);
       }
     }
   }

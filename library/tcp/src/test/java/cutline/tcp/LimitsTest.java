@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import cutline.netty.ConnectionLimits;
 import cutline.netty.Rejection;
-import cutline.runtime.Connection;
 import cutline.runtime.contract.End;
+import cutline.runtime.network.Connection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

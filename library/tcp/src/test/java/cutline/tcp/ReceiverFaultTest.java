@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import cutline.netty.ConnectionLimits;
 import cutline.netty.Rejection;
-import cutline.runtime.Connection;
-import cutline.runtime.MalformedException;
 import cutline.runtime.contract.Dial;
 import cutline.runtime.contract.End;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.network.Connection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;

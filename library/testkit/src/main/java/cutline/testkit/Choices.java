@@ -102,7 +102,7 @@ final class Choices {
    */
   @Nullable Random maybe(Kind kind, SplittableRandom numbers, double probability) {
     long number = numbers.nextLong();
-    boolean isDue = (mix(number) >>> 11) * 0x1p-53 < probability;
+    boolean isDue = new SplittableRandom(number).nextDouble() < probability;
     return isDue && allows(new Choice(kind, (int) (number >>> (Long.SIZE - ID_BITS))))
         ? new Random(number)
         : null;

@@ -1,7 +1,9 @@
 package cutline.testkit;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
+import static cutline.runtime.time.Timed.NEVER;
+
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
 import java.util.Random;
 import java.util.function.BiConsumer;
 

@@ -263,7 +263,7 @@ final class Faults<S, M> {
       // A snapshot may fail amid the faults. Rules run later, because the node is in its step.
       var unused =
           initiator
-              .incarnation()
+              .driver()
               .snapshot(SNAPSHOT_TIMEOUT)
               .thenAccept(taken -> world.scheduler.after(0, () -> taken(taken, began, random)));
     }
@@ -279,7 +279,7 @@ final class Faults<S, M> {
   private void restore(Random random) {
     TestNode<S, M, ?> coordinator = any(random);
     if (restorable != null && coordinator.isActive()) {
-      var unused = coordinator.incarnation().restore(restorable); // It may fail, too.
+      var unused = coordinator.driver().restore(restorable); // It may fail, too.
     }
   }
 

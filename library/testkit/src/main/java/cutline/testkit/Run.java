@@ -1,7 +1,7 @@
 package cutline.testkit;
 
 import cutline.api.GlobalSnapshot;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
 import cutline.testkit.Choices.Choice;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package cutline.testkit;
 
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -6,8 +6,8 @@ import cutline.api.GlobalSnapshot;
 import cutline.api.Node;
 import cutline.api.OutcomeUnknownException;
 import cutline.api.RefusedException;
-import cutline.runtime.Store;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.store.Store;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,8 +54,8 @@ public final class TestNode<S, M, A extends Application<S, M>> {
 
   private final Supplier<A> factory;
 
-  /** The latest incarnation, which may have crashed; {@code null} before the first start. */
-  @Nullable Incarnation<S, M, A> latest;
+  /** The latest driver, which may have crashed; {@code null} before the first start. */
+  @Nullable VirtualDriver<S, M, A> latest;
 
   /** Whether this is a newcomer that hasn't been connected to all its peers yet. */
   boolean hasNewStore;
@@ -190,7 +190,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
   public void crash() {
     world.beginRequest();
     if (isRunning()) {
-      incarnation().crash("");
+      driver().crash("");
     }
   }
 
@@ -261,7 +261,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
       world.log("resume", name + " resumes");
       dueAnswers.forEach(answer -> world.scheduler.after(0, answer));
       dueAnswers.clear();
-      incarnation().wake();
+      driver().wake();
       world.network.resumeDialing();
     }
   }
@@ -284,7 +284,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
   /** Returns whether the node is running or paused, rather than crashed or not started yet. */
   public boolean isRunning() {
     world.startOnce();
-    return status != Status.DOWN && incarnation().isRunning();
+    return status != Status.DOWN && driver().isRunning();
   }
 
   @SuppressWarnings("ReferenceEquality") // An equal application is fine, but not the same one.
@@ -295,7 +295,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
       throw new IllegalStateException(
           "%s must get a new application at each start: pass a constructor to add".formatted(name));
     }
-    latest = new Incarnation<>(this, application);
+    latest = new VirtualDriver<>(this, application);
     status = Status.RUNNING;
     world.network.resumeDialing();
   }
@@ -304,7 +304,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
     return world.nodes.keySet().stream().filter(other -> !other.equals(name)).toList();
   }
 
-  Incarnation<S, M, A> incarnation() {
+  VirtualDriver<S, M, A> driver() {
     world.startOnce();
     if (latest == null) {
       throw new IllegalStateException(name + " can't be used while the nodes are starting");
@@ -313,7 +313,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
   }
 
   /** Waits until the node can take a request. */
-  private Incarnation<S, M, A> running() {
+  private VirtualDriver<S, M, A> running() {
     awaitResume();
     return alive();
   }
@@ -329,11 +329,11 @@ public final class TestNode<S, M, A extends Application<S, M>> {
     }
   }
 
-  private Incarnation<S, M, A> alive() {
+  private VirtualDriver<S, M, A> alive() {
     world.beginRequest();
     if (!isRunning()) {
       throw new RefusedException(RefusedException.Reason.STOPPED, name + " is down");
     }
-    return incarnation();
+    return driver();
   }
 }

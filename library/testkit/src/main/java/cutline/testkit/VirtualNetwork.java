@@ -1,7 +1,7 @@
 package cutline.testkit;
 
-import cutline.runtime.Transport;
 import cutline.runtime.memory.MemoryNetwork;
+import cutline.runtime.network.Transport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -130,7 +130,7 @@ final class World<S, M> implements InstantSource {
       hasStarted = true;
       nodes.values().forEach(TestNode::start);
       if (origin != null) {
-        running().forEach(Incarnation::noteTimers);
+        running().forEach(VirtualDriver::noteTimers);
       }
       awaitConnections();
     }
@@ -183,7 +183,7 @@ final class World<S, M> implements InstantSource {
   }
 
   void awaitConnections() {
-    await(() -> running().stream().allMatch(Incarnation::isConnected));
+    await(() -> running().stream().allMatch(VirtualDriver::isConnected));
   }
 
   <T extends @Nullable Object> T await(CompletableFuture<T> future) {
@@ -247,11 +247,11 @@ final class World<S, M> implements InstantSource {
   }
 
   private boolean isIdle() {
-    return network.isIdle() && running().stream().allMatch(Incarnation::isIdle);
+    return network.isIdle() && running().stream().allMatch(VirtualDriver::isIdle);
   }
 
   private boolean isAtRest() {
-    return isIdle() && running().stream().allMatch(Incarnation::isConnected);
+    return isIdle() && running().stream().allMatch(VirtualDriver::isConnected);
   }
 
   /** Counts a delivery, a timer call or an answer. */
@@ -275,7 +275,7 @@ final class World<S, M> implements InstantSource {
     return failure != null && failure.kind().equals(LOOP) ? loopStart : steps.length();
   }
 
-  List<? extends Incarnation<S, M, ?>> running() {
+  List<? extends VirtualDriver<S, M, ?>> running() {
     return nodes.values().stream()
         .map(node -> node.latest)
         .filter(each -> each != null && each.isRunning())

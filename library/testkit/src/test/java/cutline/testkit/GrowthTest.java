@@ -223,7 +223,7 @@ class GrowthTest {
                     }
                     var from = nodes.get(seeded.random().nextInt(nodes.size()));
                     from.run((_, context) -> {
-                      for (String to : from.incarnation().peers) {
+                      for (String to : from.driver().peers) {
                         context.send(to, "x");
                         context.keyedState("n", Integer.class).merge("", -1, Integer::sum);
                       }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,6 +106,7 @@ class PauseTest {
   /** Each request waits on the stack, and must not overflow it. */
   @Test
   void requestsMayPileUpBeforeANodeThatASeedHasPaused() {
+    AtomicInteger deepest = new AtomicInteger();
     Summary summary =
         TestSystem.explore(
             Actor.CODEC,
@@ -113,16 +115,22 @@ class PauseTest {
             scenario -> {
               var a = scenario.system().add("A", Actor::new);
               List<Integer> order = new ArrayList<>();
+              World<?, ?> world = scenario.system().world;
               for (int i = 0; i < 100; i++) {
                 int number = i;
                 scenario
                     .system()
-                    .later(Duration.ofMillis(i), () -> a.run((_, _) -> order.add(number)));
+                    .later(
+                        Duration.ofMillis(i),
+                        () -> {
+                          deepest.accumulateAndGet(world.depth, Math::max);
+                          a.run((_, _) -> order.add(number));
+                        });
               }
               scenario.atEnd(
                   "they keep their order", _ -> order.equals(order.stream().sorted().toList()));
-              scenario.atEnd("no request waits", _ -> scenario.system().world.depth == 0);
             });
     assertThat(List.of(summary.pauses(), summary.crashes())).allMatch(count -> count > 0);
+    assertThat(deepest.get()).as("requests on the stack, of 100").isBetween(10, 25);
   }
 }

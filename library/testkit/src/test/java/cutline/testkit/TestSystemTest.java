@@ -242,7 +242,7 @@ class TestSystemTest {
   void duringARestoreEvenAReadIsRefused() {
     String id = a.snapshot().id();
     List<String> reads = new ArrayList<>();
-    var _ = a.incarnation().restore(id);
+    var _ = a.driver().restore(id);
     assertThatThrownBy(() -> a.call((actor, _) -> reads.add(actor.capture())))
         .isInstanceOfSatisfying(
             RefusedException.class, e -> assertThat(e.reason()).isEqualTo(Reason.BUSY));

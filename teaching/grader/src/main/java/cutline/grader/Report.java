@@ -6,7 +6,7 @@ import cutline.grader.judge.Grade.Mark;
 import cutline.grader.judge.Grade.Row;
 import cutline.grader.judge.Outcome;
 import cutline.grader.judge.Property;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
 import cutline.trace.EventJson;
 import java.util.ArrayList;
 import java.util.List;

@@ -227,6 +227,24 @@ class ArchitectureTest {
     assertThat(cutline.getPackage("cutline.bank").getClasses()).isEmpty();
   }
 
+  /** {@code keyed} and {@code channel} stand side by side, and neither knows the other. */
+  @ParameterizedTest
+  @CsvSource({
+    "snapshot, application keyed channel process",
+    "application, keyed channel process",
+    "keyed, process",
+    "channel, process",
+    "process, process"
+  })
+  void theRuntimesPartsDependOnlyOn(String name, String allowed) {
+    String[] forbidden =
+        Stream.of("node", "snapshot", "application", "keyed", "channel", "process")
+            .filter(part -> !part.equals(name) && !allowed.contains(part))
+            .map("cutline.runtime."::concat)
+            .toArray(String[]::new);
+    forbidTypes("cutline.runtime." + name, resideInAnyPackage(forbidden));
+  }
+
   @Test
   void theRuntimesClassesKeepTheirFieldsToThemselves() {
     fields()

@@ -3,20 +3,17 @@ package cutline.bank.archive;
 import cutline.bank.config.BankDefinition;
 import cutline.bank.config.ConfigurationException;
 import cutline.runtime.files.Directories;
+import cutline.runtime.files.FileErrors;
 import cutline.runtime.files.PrivateFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
@@ -97,7 +94,7 @@ public final class SnapshotArchive {
     try {
       Files.write(keepFile(name), new byte[0]);
     } catch (IOException e) {
-      throw new ConfigurationException(text(e), e);
+      throw new ConfigurationException(FileErrors.text(e), e);
     }
   }
 
@@ -132,7 +129,7 @@ public final class SnapshotArchive {
     } catch (NoSuchFileException e) {
       return List.of();
     } catch (IOException e) {
-      throw new ConfigurationException(text(e), e);
+      throw new ConfigurationException(FileErrors.text(e), e);
     }
   }
 
@@ -237,21 +234,8 @@ public final class SnapshotArchive {
     try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
       return JsonChecksum.open(file.toString(), in.readNBytes(MAX_BYTES));
     } catch (IOException e) {
-      throw new ConfigurationException(text(e), e);
+      throw new ConfigurationException(FileErrors.text(e), e);
     }
-  }
-
-  /** Describes a failed file operation for the user. */
-  public static String text(IOException e) {
-    return switch (e) {
-      case NoSuchFileException gone -> gone.getFile() + ": no such file";
-      case AccessDeniedException denied -> denied.getFile() + ": permission denied";
-      case NotDirectoryException file -> file.getFile() + " is not a directory";
-      case FileAlreadyExistsException file -> file.getFile() + " is not a directory";
-      case FileSystemException other when other.getReason() != null ->
-          other.getFile() + ": " + other.getReason();
-      default -> String.valueOf(e.getMessage());
-    };
   }
 
   /**

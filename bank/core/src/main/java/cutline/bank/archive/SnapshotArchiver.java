@@ -1,6 +1,7 @@
 package cutline.bank.archive;
 
 import cutline.bank.domain.BankSnapshot;
+import cutline.runtime.files.FileErrors;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ public final class SnapshotArchiver {
     try {
       archive.add(new ArchivedSnapshot(bank, snapshot));
     } catch (IOException e) {
-      failure = SnapshotArchive.text(e);
+      failure = FileErrors.text(e);
     }
     if (!failure.isEmpty() && !failure.equals(lastFailure)) {
       warnings.accept(

@@ -6,7 +6,7 @@ import cutline.bank.domain.TrafficSettings;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
-import cutline.runtime.TaggedId;
+import cutline.runtime.listener.TaggedId;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

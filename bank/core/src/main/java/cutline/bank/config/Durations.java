@@ -3,6 +3,7 @@ package cutline.bank.config;
 import cutline.bank.domain.DurationRange;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,14 +39,16 @@ public final class Durations {
   }
 
   private static long nanos(String unit) {
-    return switch (unit) {
-      case "ns" -> 1;
-      case "us" -> 1_000;
-      case "ms" -> 1_000_000;
-      case "s" -> 1_000_000_000;
-      case "m" -> 60_000_000_000L;
-      default -> 3_600_000_000_000L;
-    };
+    TimeUnit named =
+        switch (unit) {
+          case "ns" -> TimeUnit.NANOSECONDS;
+          case "us" -> TimeUnit.MICROSECONDS;
+          case "ms" -> TimeUnit.MILLISECONDS;
+          case "s" -> TimeUnit.SECONDS;
+          case "m" -> TimeUnit.MINUTES;
+          default -> TimeUnit.HOURS;
+        };
+    return named.toNanos(1);
   }
 
   /**

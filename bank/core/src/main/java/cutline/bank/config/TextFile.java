@@ -1,11 +1,12 @@
 package cutline.bank.config;
 
+import cutline.runtime.files.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -37,8 +38,8 @@ public final class TextFile {
     } catch (NoSuchFileException e) {
       throw new ConfigurationException(
           file + ": no such file (it should contain " + content + ")", e);
-    } catch (AccessDeniedException e) {
-      throw new ConfigurationException(file + ": permission denied", e);
+    } catch (FileSystemException e) {
+      throw new ConfigurationException(FileErrors.text(e), e);
     } catch (CharacterCodingException e) {
       throw new ConfigurationException(file + " is not UTF-8 text; save it as UTF-8", e);
     } catch (IOException e) {

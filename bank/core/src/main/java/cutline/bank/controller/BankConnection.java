@@ -1,5 +1,7 @@
 package cutline.bank.controller;
 
+import static cutline.runtime.time.Timed.AT_ONCE;
+
 import cutline.bank.config.BankAddress;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.Durations;
@@ -12,9 +14,9 @@ import cutline.bank.wire.Request;
 import cutline.bank.wire.RestoreSnapshot;
 import cutline.bank.wire.Status;
 import cutline.core.SnapshotId;
-import cutline.runtime.Ticker;
-import cutline.runtime.Transport;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.network.Transport;
+import cutline.runtime.time.Ticker;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -72,7 +74,7 @@ public final class BankConnection implements AutoCloseable {
           _ -> inquiry(Inquiry.newBuilder().setMembers(true)),
           (_, reply) -> reply.hasStatus() && answers.add(reply.getStatus()),
           // Stop waiting as soon as the connection fails, because the address may be mistyped.
-          () -> connections.failure(member).isEmpty() ? deadline : Long.MIN_VALUE,
+          () -> connections.failure(member).isEmpty() ? deadline : AT_ONCE,
           MemberConnections.PeriodicAction.NONE);
       if (answers.isEmpty()) {
         String failure = connections.failure(member);

@@ -1,5 +1,8 @@
 package cutline.bank.domain;
 
+import static cutline.runtime.time.Timed.AT_ONCE;
+import static cutline.runtime.time.Timed.NEVER;
+
 import cutline.core.ChannelOrder;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.EngineRefusedException;
@@ -37,7 +40,7 @@ public final class BankApplication implements EngineApplication<BranchState, Tra
 
   private static final int MIN_PER_CHANNEL = 16;
 
-  private static final long UNPLANNED = Long.MIN_VALUE;
+  private static final long UNPLANNED = AT_ONCE;
 
   private final String name;
   private final List<String> others;
@@ -270,7 +273,7 @@ public final class BankApplication implements EngineApplication<BranchState, Tra
 
   @Override
   public long nextTick() {
-    return isActive() ? nextTransfer : Long.MAX_VALUE;
+    return isActive() ? nextTransfer : NEVER;
   }
 
   /** B8: returns what a snapshot records of this member. The runtime records the channels. */

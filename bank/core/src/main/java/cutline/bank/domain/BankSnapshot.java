@@ -2,7 +2,7 @@ package cutline.bank.domain;
 
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
-import cutline.runtime.DecidedSnapshot;
+import cutline.runtime.listener.DecidedSnapshot;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;

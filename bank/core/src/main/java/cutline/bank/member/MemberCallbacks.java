@@ -5,8 +5,8 @@ import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.bank.domain.TransferListener;
 import cutline.core.SnapshotId;
-import cutline.runtime.NodeListener;
-import cutline.runtime.ProcessObserver;
+import cutline.runtime.listener.NodeListener;
+import cutline.runtime.listener.ProcessObserver;
 import org.jspecify.annotations.Nullable;
 
 /** Learns what a branch or a client does, so that it can be logged. */

@@ -2,9 +2,9 @@ package cutline.bank.member;
 
 import cutline.bank.config.BankDefinition;
 import cutline.core.ChannelOrder;
-import cutline.runtime.Store;
-import cutline.runtime.Ticker;
-import cutline.runtime.Transport;
+import cutline.runtime.network.Transport;
+import cutline.runtime.store.Store;
+import cutline.runtime.time.Ticker;
 import java.time.InstantSource;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;

@@ -1,8 +1,8 @@
 package cutline.bank.member;
 
 import cutline.bank.domain.TrafficSettings;
-import cutline.runtime.OpenSnapshot;
-import cutline.runtime.PeerStatus;
+import cutline.runtime.listener.OpenSnapshot;
+import cutline.runtime.listener.PeerStatus;
 import java.util.List;
 
 /**

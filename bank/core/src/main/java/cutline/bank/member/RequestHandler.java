@@ -14,7 +14,7 @@ import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.runtime.EngineRefusedException;
-import cutline.runtime.MalformedException;
+import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.node.ControlConnection;
 import cutline.runtime.node.NodeAccess;
 import java.time.Duration;

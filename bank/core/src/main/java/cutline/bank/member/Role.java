@@ -1,6 +1,6 @@
 package cutline.bank.member;
 
-import cutline.runtime.Identity;
+import cutline.runtime.network.Identity;
 import java.util.EnumSet;
 import java.util.Locale;
 

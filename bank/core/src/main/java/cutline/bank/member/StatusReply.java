@@ -10,8 +10,8 @@ import cutline.bank.wire.LedgerEntry;
 import cutline.bank.wire.Peer;
 import cutline.bank.wire.Reply;
 import cutline.bank.wire.Status;
-import cutline.runtime.OpenSnapshot;
-import cutline.runtime.PeerStatus;
+import cutline.runtime.listener.OpenSnapshot;
+import cutline.runtime.listener.PeerStatus;
 import cutline.runtime.node.NodeAccess;
 
 /** Answers an {@code Inquiry} with a member's balance, its peers and its undecided snapshots. */

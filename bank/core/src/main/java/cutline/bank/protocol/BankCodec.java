@@ -2,9 +2,9 @@ package cutline.bank.protocol;
 
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
-import cutline.runtime.MalformedException;
-import cutline.runtime.MessageCodec;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.MessageCodec;
+import cutline.runtime.encoding.Untrusted;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

@@ -9,8 +9,8 @@ import cutline.bank.wire.InitBranch;
 import cutline.bank.wire.Request;
 import cutline.bank.wire.Traffic;
 import cutline.core.ChannelOrder;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.Untrusted;
 import java.time.Duration;
 import java.util.List;
 

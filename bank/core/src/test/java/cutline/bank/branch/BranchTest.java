@@ -19,7 +19,7 @@ import cutline.bank.wire.RetrieveSnapshot;
 import cutline.bank.wire.SnapshotDecided;
 import cutline.bank.wire.Start;
 import cutline.bank.wire.Status;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;

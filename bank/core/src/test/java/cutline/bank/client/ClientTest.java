@@ -16,7 +16,7 @@ import cutline.bank.domain.TransferRefusal;
 import cutline.bank.domain.TransferSchedule;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
-import cutline.runtime.PeerStatus;
+import cutline.runtime.listener.PeerStatus;
 import cutline.runtime.memory.MemoryStore;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -17,7 +17,7 @@ import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
-import cutline.runtime.MalformedException;
+import cutline.runtime.encoding.MalformedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

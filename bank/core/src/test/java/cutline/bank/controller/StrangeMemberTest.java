@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import cutline.bank.MemoryBank;
 import cutline.bank.config.BankDefinition;
-import cutline.runtime.Connection;
-import cutline.runtime.DialFailure;
-import cutline.runtime.Ticker;
-import cutline.runtime.Transport;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Transport;
+import cutline.runtime.time.Ticker;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -87,7 +87,8 @@ class StrangeMemberTest {
                   Objects.requireNonNull(late.getNow(null)).connected(connection);
               return new Transport.Receiver() {
                 @Override
-                public void received(byte[] frame) throws cutline.runtime.MalformedException {
+                public void received(byte[] frame)
+                    throws cutline.runtime.encoding.MalformedException {
                   receiver.received(frame);
                 }
 

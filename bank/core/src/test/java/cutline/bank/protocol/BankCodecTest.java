@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
-import cutline.runtime.MalformedException;
+import cutline.runtime.encoding.MalformedException;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;

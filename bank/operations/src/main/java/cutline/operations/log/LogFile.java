@@ -1,6 +1,7 @@
 package cutline.operations.log;
 
 import cutline.bank.config.ConfigurationException;
+import cutline.runtime.files.FileErrors;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -9,9 +10,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
@@ -73,12 +72,8 @@ public final class LogFile implements AutoCloseable {
   }
 
   public static ConfigurationException failed(Path file, IOException e) {
-    String reason =
-        switch (e) {
-          case NoSuchFileException _ -> "its directory doesn't exist";
-          case AccessDeniedException _ -> "permission denied";
-          default -> Files.isDirectory(file) ? "it is a directory" : e.getMessage();
-        };
+    String reason = Files.isDirectory(file) ? "it is a directory" : FileErrors.whyNotWritten(e);
+
     return new ConfigurationException(file + ": can't be written: " + reason, e);
   }
 

@@ -4,7 +4,7 @@ import cutline.bank.config.BankDefinition;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.bank.member.EventConverter;
-import cutline.runtime.ProcessObserver;
+import cutline.runtime.listener.ProcessObserver;
 import cutline.trace.EventDetails;
 import cutline.trace.EventJson;
 import cutline.trace.LogHeader;

@@ -5,7 +5,7 @@ import cutline.bank.config.Member;
 import cutline.core.SnapshotId;
 import cutline.operations.RunningBanks;
 import cutline.operations.log.MemberEventWriter;
-import cutline.runtime.HaltCause;
+import cutline.runtime.listener.HaltCause;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 

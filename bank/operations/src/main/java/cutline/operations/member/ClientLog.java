@@ -2,8 +2,8 @@ package cutline.operations.member;
 
 import cutline.core.SnapshotId;
 import cutline.operations.log.MemberEventWriter;
-import cutline.runtime.HaltCause;
-import cutline.runtime.Warning;
+import cutline.runtime.listener.HaltCause;
+import cutline.runtime.listener.Warning;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 

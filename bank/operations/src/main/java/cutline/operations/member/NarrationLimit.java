@@ -1,6 +1,8 @@
 package cutline.operations.member;
 
-import cutline.runtime.Ticker;
+import static cutline.runtime.time.Timed.AT_ONCE;
+
+import cutline.runtime.time.Ticker;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -12,7 +14,7 @@ final class NarrationLimit {
 
   private final Consumer<String> lines;
   private final Ticker ticker;
-  private long periodEnd = Long.MIN_VALUE;
+  private long periodEnd = AT_ONCE;
   private int inPeriod;
 
   NarrationLimit(Consumer<String> lines, Ticker ticker) {

@@ -1,7 +1,7 @@
 package cutline.operations.member;
 
-import cutline.runtime.Ticker;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.time.Ticker;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

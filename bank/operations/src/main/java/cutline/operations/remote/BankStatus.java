@@ -4,7 +4,7 @@ import cutline.bank.config.BankAddress;
 import cutline.bank.controller.BankConnection;
 import cutline.bank.wire.Peer;
 import cutline.bank.wire.Status;
-import cutline.runtime.Ticker;
+import cutline.runtime.time.Ticker;
 import java.time.Duration;
 import java.util.SequencedMap;
 import java.util.TreeMap;

@@ -6,7 +6,7 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.console.log.Notice;
 import cutline.console.log.WatchedLog;
 import cutline.operations.log.LiveLog;
-import cutline.runtime.Ticker;
+import cutline.runtime.time.Ticker;
 import cutline.trace.LogHeader;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package cutline.operations.remote;
 import cutline.bank.config.DidYouMean;
 import cutline.console.log.Command;
 import cutline.core.SnapshotId;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
 import java.util.List;
 import java.util.Locale;
 

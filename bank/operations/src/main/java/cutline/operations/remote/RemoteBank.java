@@ -2,8 +2,8 @@ package cutline.operations.remote;
 
 import cutline.bank.config.BankAddress;
 import cutline.bank.controller.BankConnection;
-import cutline.runtime.Network;
-import cutline.runtime.Ticker;
+import cutline.runtime.network.Network;
+import cutline.runtime.time.Ticker;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;

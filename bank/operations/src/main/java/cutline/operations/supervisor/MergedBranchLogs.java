@@ -2,7 +2,7 @@ package cutline.operations.supervisor;
 
 import cutline.operations.log.LiveLog;
 import cutline.operations.log.MemberEventWriter;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
 import cutline.trace.Event;
 import cutline.trace.EventDetails;
 import cutline.trace.EventLogException;

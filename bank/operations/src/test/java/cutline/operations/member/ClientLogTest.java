@@ -3,9 +3,9 @@ package cutline.operations.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.operations.log.MemberEventWriter;
-import cutline.runtime.DialFailure;
-import cutline.runtime.HaltCause;
-import cutline.runtime.Warning;
+import cutline.runtime.listener.HaltCause;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.network.DialFailure;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -6,7 +6,7 @@ import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
-import cutline.runtime.ProcessEvent;
+import cutline.runtime.listener.ProcessEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

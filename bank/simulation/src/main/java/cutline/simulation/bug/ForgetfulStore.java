@@ -1,7 +1,7 @@
 package cutline.simulation.bug;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package cutline.simulation.bug;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
 import java.util.function.BiConsumer;
 
 /** Passes every call on to a real store, so that a faulty store overrides only what it breaks. */

@@ -1,7 +1,7 @@
 package cutline.simulation.bug;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
 import java.util.function.BiConsumer;
 
 /** A store that writes each commit only at the next commit, so a crash loses the last commit. */

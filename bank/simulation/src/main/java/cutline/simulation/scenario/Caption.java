@@ -1,7 +1,7 @@
 package cutline.simulation.scenario;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
 import java.util.List;
 
 /** A message or question in a scenario file, shown to people who watch the scenario. */

@@ -1,5 +1,7 @@
 package cutline.simulation.scenario;
 
+import static cutline.runtime.time.Timed.NEVER;
+
 import cutline.core.ChannelOrder;
 import cutline.core.Marker;
 import cutline.core.SnapshotId;
@@ -75,7 +77,7 @@ final class TickChannel {
   }
 
   long due() {
-    return queues.isEmpty() ? Long.MAX_VALUE : queues.firstEntry().getValue().getFirst().due();
+    return queues.isEmpty() ? NEVER : queues.firstEntry().getValue().getFirst().due();
   }
 
   @Nullable Content poll(long now) {

@@ -1,5 +1,7 @@
 package cutline.simulation.scenario;
 
+import static cutline.runtime.time.Timed.NEVER;
+
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
@@ -109,7 +111,7 @@ final class TickWorld {
   void finish() throws ConfigurationException {
     while (!assemblies.isEmpty()) {
       long due = firstDue();
-      if (due == Long.MAX_VALUE) {
+      if (due == NEVER) {
         throw new ConfigurationException(
             "snapshot %s can never complete: it needs more messages, but none are in flight"
                 .formatted(numbers.get(assemblies.keySet().iterator().next())));
@@ -120,7 +122,7 @@ final class TickWorld {
   }
 
   private long firstDue() {
-    long first = Long.MAX_VALUE;
+    long first = NEVER;
     for (List<TickChannel> channels : outgoing) {
       for (TickChannel channel : channels) {
         first = Math.min(first, channel.due());

@@ -8,13 +8,13 @@ import cutline.api.RefusedException;
 import cutline.api.RefusedException.Reason;
 import cutline.api.internal.Shortcuts.Rewriting;
 import cutline.api.internal.Shortcuts.SelfChecking;
-import cutline.runtime.BlockedMessage;
 import cutline.runtime.DueTime;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.EngineRefusedException;
-import cutline.runtime.MalformedException;
-import cutline.runtime.MessageCodec;
 import cutline.runtime.Sender;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.MessageCodec;
+import cutline.runtime.listener.BlockedMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -227,6 +227,9 @@ public final class Adapters {
           case NOT_FOUND -> Reason.NOT_FOUND;
           case FAILED -> Reason.FAILED;
           case OUTDATED_STATE -> Reason.OUTDATED_STATE;
+          case STORE_FULL -> Reason.STORE_FULL;
+          case STORE_UNAVAILABLE -> Reason.STORE_UNAVAILABLE;
+          case STOPPED -> Reason.STOPPED;
         };
     return new RefusedException(reason, refused.sentence());
   }

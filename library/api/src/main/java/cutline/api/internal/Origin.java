@@ -2,9 +2,9 @@ package cutline.api.internal;
 
 import cutline.api.Codec;
 import cutline.core.ChannelOrder;
-import cutline.runtime.Store;
 import cutline.runtime.SystemName;
 import cutline.runtime.node.StoredProcess;
+import cutline.runtime.store.Store;
 import cutline.runtime.wire.ProcessPart;
 import cutline.runtime.wire.SnapshotFile;
 import java.io.IOException;

@@ -4,23 +4,23 @@ import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.ArrivedMessage;
-import cutline.runtime.CallGuard;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.EngineRefusedException.Kind;
-import cutline.runtime.MalformedException;
-import cutline.runtime.ProcessEvent;
 import cutline.runtime.Sender;
-import cutline.runtime.Store;
-import cutline.runtime.StoreKey;
 import cutline.runtime.Trigger;
-import cutline.runtime.channel.BufferedStore;
-import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.keyed.KeyedMaps;
 import cutline.runtime.keyed.KeyedState;
+import cutline.runtime.listener.ProcessEvent;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.process.CallGuard;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,13 +30,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs each call to the application as a transaction: a delivery, a tick, a timer or a task. If the
  * application throws an exception, everything that it changed, sent or scheduled during the call is
- * undone.
+ * undone. This object is also the application's {@link Sender}, so it sees all that it may have to
+ * undo.
  */
 public final class ApplicationInvoker<S, M> implements Sender<M> {
 
@@ -44,7 +44,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   private final BufferedStore store;
   private final EngineApplication<S, M> application;
   private final PeerSet peers;
-  private final Supplier<SnapshotMachine<?>> machine;
+  private final SnapshotMachine<?> machine;
   private final CommittedEventReporter<S, M> events;
   private final KeyedState keyed;
   private final CallGuard guard = new CallGuard();
@@ -53,7 +53,8 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
 
   private byte @Nullable [] saved;
 
-  private long now;
+  /** An error that the runtime has thrown at the application, which may have caught it. */
+  private @Nullable AssertionError broken;
 
   /**
    * The sender of the message that the application is handling, if any. Messages that it sends
@@ -74,11 +75,10 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   private long reported;
   private final Deque<Peer> sentTo = new ArrayDeque<>();
 
-  /** {@code machine} is created later, because its effects call the application. */
   public ApplicationInvoker(
       NodeContext<S, M> context,
       PeerSet peers,
-      Supplier<SnapshotMachine<?>> machine,
+      SnapshotMachine<?> machine,
       CommittedEventReporter<S, M> events,
       KeyedState keyed) {
     this.context = context;
@@ -92,14 +92,6 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     for (int receiver : context.topology().outgoing(context.self())) {
       receivers.put(context.topology().name(receiver), peers.get(receiver));
     }
-  }
-
-  public void at(long time) {
-    now = time;
-  }
-
-  public long now() {
-    return now;
   }
 
   /**
@@ -122,7 +114,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
             if (rejectionReason.isPresent()) {
               throw new MalformedException(rejectionReason.get());
             }
-            application.deliver(from, message, context.sender());
+            application.deliver(from, message, this);
           });
     } finally {
       deliveringFrom = null;
@@ -188,6 +180,19 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     mark();
   }
 
+  /** Notes a broken invariant that is about to be thrown at the application, and returns it. */
+  public AssertionError remember(AssertionError error) {
+    broken = error;
+    return error;
+  }
+
+  /** Prevents the commit after a broken invariant, even if the application has caught the error. */
+  public void rethrowBrokenInvariant() {
+    if (broken != null) {
+      throw broken;
+    }
+  }
+
   public Map<String, @Nullable Object> keyedChanges() {
     return maps.changes();
   }
@@ -199,7 +204,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     if (!sentTo.isEmpty()) {
       sentTo.clear();
     }
-    actions = context.afterCommit().size();
+    actions = context.afterCommit().mark();
     reported = events.count();
   }
 
@@ -207,11 +212,10 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     while (!sentTo.isEmpty()) {
       Peer peer = sentTo.pop();
       peer.withdrawMessage();
-      machine.get().messageWithdrawn(peer.index());
+      machine.messageWithdrawn(peer.index());
     }
     events.undo(reported);
-    List<Runnable> asked = context.afterCommit();
-    asked.subList(actions, asked.size()).clear();
+    context.afterCommit().undoTo(actions);
     S earlier = context.codec().skipsRoundTripCheck() ? state : decoded(encoded);
     if (earlier != null) {
       application.restore(earlier);
@@ -256,28 +260,36 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   @Override
   public void send(String to, M message) {
     guard.requireCall();
-    Peer peer = receiver(to);
+    try {
+      send(receiver(to), message, context.step().now());
+    } catch (AssertionError e) {
+      throw remember(e);
+    }
+  }
+
+  private void send(Peer peer, M message, long now) {
     // A reply is never refused, because the message that it answers has already been accepted.
     if (deliveringFrom == null) {
-      requireCanSend(peer);
+      requireCanSend(peer, now);
     } else if (peer.isUnderPressure(now) && !deliveringFrom.equals(context.name())) {
       peers.get(deliveringFrom).causedReplyTo(peer);
     }
     byte[] encoded = WireMessages.requireFit(context.codec().encodeMessage(message));
-    List<SnapshotId> carried = machine.get().messageSent(peer.index());
+    List<SnapshotId> carried = machine.messageSent(peer.index());
     long due = now + context.config().messageDelay().getAsLong();
     long number = peer.appendMessage(context.topology(), carried, encoded, due);
 
     sentTo.push(peer);
     if (events.hasListeners()) {
-      events.report(new ProcessEvent.Sent<>(to, events.id(number), message));
+      events.report(new ProcessEvent.Sent<>(peer.name(), events.id(number), message));
     }
   }
 
-  private void requireCanSend(Peer peer) {
-    peers.requireUpToDate();
-    peers.requireNoRestore();
-    if (peer.isUnderPressure(now)) {
+  private void requireCanSend(Peer peer, long now) {
+    EngineRefusedException refusal = context.admission().onSend();
+    if (refusal != null) {
+      throw refusal;
+    } else if (peer.isUnderPressure(now)) {
       throw new EngineRefusedException(Kind.CHANNEL_FULL, whyFull(peer));
     }
   }
@@ -297,6 +309,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   }
 
   private Peer receiver(String to) {
+    context.step().requireItsThread();
     Peer peer = receivers.get(to);
     if (peer == null) {
       throw new IllegalArgumentException("there is no channel " + new Channel(context.name(), to));
@@ -306,6 +319,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
 
   @Override
   public boolean isConnected(String to) {
+    context.step().requireItsThread();
     int index = context.topology().index(to);
     return index >= 0 && index != context.self() && peers.get(index).isConnected();
   }
@@ -334,6 +348,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
 
   @Override
   public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
+    context.step().requireItsThread();
     return maps.map(name, type);
   }
 }

@@ -1,15 +1,18 @@
 package cutline.runtime.application;
 
+import static cutline.runtime.time.Timed.NEVER;
+
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
-import cutline.runtime.ProcessEvent;
-import cutline.runtime.ProcessObserver;
-import cutline.runtime.Store;
-import cutline.runtime.StoreKey;
-import cutline.runtime.channel.BufferedStore;
-import cutline.runtime.channel.LocalProcess;
-import cutline.runtime.channel.NodeContext;
+import cutline.runtime.listener.ProcessEvent;
+import cutline.runtime.listener.ProcessObserver;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.process.LocalProcess;
+import cutline.runtime.process.NodeContext;
 import cutline.runtime.saved.SavedEventCount;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
+import cutline.runtime.time.Timed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,7 +34,7 @@ public final class CommittedEventReporter<S, M> {
   private long count;
   private boolean changed = true;
   private long reportedEpoch;
-  private long dueAt = Long.MAX_VALUE;
+  private long dueAt = NEVER;
 
   /** The message that the process is handling, if any. */
   private @Nullable ArrivedMessage<M> arriving;
@@ -42,13 +45,11 @@ public final class CommittedEventReporter<S, M> {
   /** Reports an event. Unlike other actions after a commit, it holds up nobody if it waits. */
   private interface Notice extends Runnable {}
 
-  public CommittedEventReporter(NodeContext<S, M> context, LocalProcess local) {
+  public CommittedEventReporter(NodeContext<S, M> context, LocalProcess local)
+      throws Store.StoreException {
     this.context = context;
     this.store = context.store();
     this.local = local;
-  }
-
-  public void load() throws Store.StoreException {
     // If the previous incarnation had no observer, skip a number to show that events are missing.
     count = local.isResumed() ? 1 : 0;
     store.read(
@@ -63,7 +64,7 @@ public final class CommittedEventReporter<S, M> {
 
   /** Returns whether only events, if anything, are waiting for the commit, and can wait longer. */
   public boolean mayWait(long now) {
-    for (Runnable action : context.afterCommit()) {
+    for (Runnable action : context.afterCommit().list()) {
       if (!(action instanceof Notice)) {
         return false;
       }
@@ -72,13 +73,13 @@ public final class CommittedEventReporter<S, M> {
     return now < dueAt;
   }
 
-  /** Returns when the waiting events need a commit; {@code Long.MAX_VALUE} if none is waiting. */
+  /** Returns when the waiting events need a commit; {@link Timed#NEVER} if none is waiting. */
   public long dueAt() {
     return dueAt;
   }
 
   public void save() {
-    dueAt = Long.MAX_VALUE;
+    dueAt = NEVER;
     if (changed && context.observer() != null) {
       changed = false;
       store.put(

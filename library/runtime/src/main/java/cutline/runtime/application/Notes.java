@@ -1,9 +1,9 @@
 package cutline.runtime.application;
 
-import cutline.runtime.Store;
-import cutline.runtime.StoreKey;
 import cutline.runtime.Trigger;
-import cutline.runtime.channel.BufferedStore;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Map;
@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The notes that earlier processes have left about one kind of {@link Trigger}. */
-public final class Notes {
+final class Notes {
 
   private final BufferedStore store;
   private final StoreKey kind;
@@ -20,26 +20,26 @@ public final class Notes {
   /** What each trigger has done, by the key of its note. */
   private final Map<String, String> reasons = new TreeMap<>();
 
-  public Notes(BufferedStore store, StoreKey kind) {
+  Notes(BufferedStore store, StoreKey kind) {
     this.store = store;
     this.kind = kind;
   }
 
-  public void load() throws Store.StoreException {
+  void load() throws Store.StoreException {
     store.scan(
         kind.key(), (key, reason) -> reasons.put(key, new String(reason, StandardCharsets.UTF_8)));
   }
 
-  public Set<String> keys() {
+  Set<String> keys() {
     return Collections.unmodifiableSet(reasons.keySet());
   }
 
   /** Returns what this has done to an earlier process; {@code null} if there is no note. */
-  public @Nullable String reason(Trigger trigger) {
+  @Nullable String reason(Trigger trigger) {
     return reasons.isEmpty() ? null : reasons.get(trigger.noteKey());
   }
 
-  public void remove(String key) {
+  void remove(String key) {
     if (reasons.remove(key) != null) {
       store.delete(key);
     }

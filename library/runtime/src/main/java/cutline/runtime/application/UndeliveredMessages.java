@@ -6,19 +6,19 @@ import com.google.protobuf.ByteString;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
-import cutline.runtime.BlockedMessage;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.EngineRefusedException.Kind;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Store;
-import cutline.runtime.StoreKey;
-import cutline.runtime.Untrusted;
-import cutline.runtime.Warning;
-import cutline.runtime.channel.BufferedStore;
-import cutline.runtime.channel.NodeContext;
-import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.listener.BlockedMessage;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -189,7 +189,7 @@ public final class UndeliveredMessages<M> {
             .setFrom(arrival.from())
             .setMessage(arrival.bytes())
             .setEntry(Math.max(0, arrival.entry()))
-            .addAllInFlight(arrival.inFlight().stream().map(WireMessages::id).toList())
+            .addAllInFlight(arrival.inFlight().stream().map(SnapshotIds::encode).toList())
             .build();
     store.put(key(place), SavedInFlight.newBuilder().addMessages(saved).build());
   }
@@ -203,7 +203,7 @@ public final class UndeliveredMessages<M> {
           for (SavedMessage saved : all.getMessagesList()) {
             List<SnapshotId> inFlight = new ArrayList<>();
             for (cutline.runtime.wire.SnapshotId id : saved.getInFlightList()) {
-              inFlight.add(WireMessages.id(id));
+              inFlight.add(SnapshotIds.decode(id));
             }
             loaded.add(
                 new ArrivedMessage<>(

@@ -1,6 +1,6 @@
 package cutline.runtime.channel;
 
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.wire.Acknowledgement;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,13 @@ package cutline.runtime.channel;
 
 import static cutline.runtime.Invariant.check;
 
-import cutline.runtime.DialFailure;
-import cutline.runtime.Transport;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Transport;
+import cutline.runtime.process.Incarnation;
+import cutline.runtime.process.LocalProcess;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.Starts;
+import cutline.runtime.time.Timed;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code docs/internals/protocol.md#between-two-branches} has the rules on the wire.
  */
-public final class Handshakes implements Opening {
+public final class Handshakes implements Opening, Timed {
 
   private final NodeContext<?, ?> context;
   private final LocalProcess local;
@@ -57,6 +62,8 @@ public final class Handshakes implements Opening {
   private final Trust trust;
   private final Hellos hellos;
   private final Hellos.Restores restores;
+  private final Transport transport;
+  private final Mailbox mailbox;
 
   public Handshakes(
       NodeContext<?, ?> context,
@@ -65,7 +72,11 @@ public final class Handshakes implements Opening {
       Starts starts,
       Trust trust,
       Hellos hellos,
-      Hellos.Restores restores) {
+      Hellos.Restores restores,
+      Transport transport,
+      Mailbox mailbox) {
+    this.transport = transport;
+    this.mailbox = mailbox;
     this.context = context;
     this.local = local;
     this.peers = peers;
@@ -76,8 +87,9 @@ public final class Handshakes implements Opening {
   }
 
   /** Returns when there is a connection to make, or a hello to give up on. */
-  public long nextAction() {
-    long next = Long.MAX_VALUE;
+  @Override
+  public long dueAt(long now) {
+    long next = NEVER;
     for (Peer peer : peers) {
       next = Math.min(next, Math.min(peer.link().greetingDeadline(), dialAt(peer)));
     }
@@ -85,22 +97,23 @@ public final class Handshakes implements Opening {
   }
 
   private long dialAt(Peer peer) {
-    return trust.standing().mayConnect() && !mustWait(peer) ? peer.link().dialAt() : Long.MAX_VALUE;
+    return trust.standing().mayConnect() && !mustWait(peer) ? peer.link().dialAt() : NEVER;
   }
 
   /**
    * A restore that began without a newcomer would reset this end of their channels, but not its.
    */
   private boolean mustWait(Peer peer) {
-    return peer.isNewcomer() && peers.restoring() != null;
+    return peer.isNewcomer() && context.status().restoring() != null;
   }
 
   /** Gives up on overdue handshakes, and dials the peers for which that is due. */
-  public void dial(Transport transport, Mailbox mailbox, long now) {
+  @Override
+  public void runDue(long now) {
     for (Peer peer : peers) {
       peer.link().requireGreeting(now);
       if (dialAt(peer) <= now) {
-        peer.link().dialling();
+        peer.link().dialing();
         transport.dial(peer.name(), Session.dialer(mailbox, peer.name(), false, false));
       }
     }
@@ -114,8 +127,8 @@ public final class Handshakes implements Opening {
       if (offer == null || peer.link().isAnswered() || !trust.standing().mayConnect()) {
         continue;
       }
-      starts.meet(peer);
-      if (offer.session().dialled() != null) {
+      starts.meet(peer.name());
+      if (offer.session().dialed() != null) {
         establish(peer, offer, now);
         peer.acknowledgeBy(now);
       } else {
@@ -174,7 +187,7 @@ public final class Handshakes implements Opening {
   @Override
   public void greeted(Session session, Hello hello, long now) {
     hellos.acceptInvitation(hello);
-    if (session.dialled() != null && !awaitsGreeting(session)) {
+    if (session.dialed() != null && !awaitsGreeting(session)) {
       // The connection was made in an earlier epoch, or the peer has taken too long to say hello.
       session.close();
       return;
@@ -195,7 +208,7 @@ public final class Handshakes implements Opening {
     }
     switch (hellos.judge(peer, hello)) {
       case HelloVerdict.OtherEpoch() -> {
-        if (session.dialled() == null && !restores.isDecided()) {
+        if (session.dialed() == null && !restores.isDecided()) {
           hellos.send(session, hellos.to(peer.name())); // The peer has missed a restore.
         }
         context.afterCommit(session::close);
@@ -230,7 +243,7 @@ public final class Handshakes implements Opening {
   @Override
   public void closed(Session session, long now) {
     for (Peer peer : peers) {
-      if (peer.link().closed(session, peer.name().equals(session.dialled()), now)) {
+      if (peer.link().closed(session, peer.name().equals(session.dialed()), now)) {
         trust.witness(peer.name()).disconnected(now);
         context.afterCommit(() -> context.listener().disconnected(peer.name()));
       }
@@ -249,14 +262,14 @@ public final class Handshakes implements Opening {
   }
 
   private boolean awaitsGreeting(Session session) {
-    String dialled = session.dialled();
-    return dialled != null && peers.get(dialled).link().awaitsGreeting(session);
+    String dialed = session.dialed();
+    return dialed != null && peers.get(dialed).link().awaitsGreeting(session);
   }
 
   private @Nullable Peer talkingOn(Session session) {
-    String dialled = session.dialled();
-    if (dialled != null && awaitsGreeting(session)) {
-      return peers.get(dialled);
+    String dialed = session.dialed();
+    if (dialed != null && awaitsGreeting(session)) {
+      return peers.get(dialed);
     }
     Peer peer = peers.connectedBy(session);
     return peer == null ? offering(session) : peer;

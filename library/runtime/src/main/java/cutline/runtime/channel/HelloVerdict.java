@@ -1,6 +1,7 @@
 package cutline.runtime.channel;
 
-import cutline.runtime.MalformedException;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.process.Incarnation;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
 

@@ -1,10 +1,14 @@
 package cutline.runtime.channel;
 
-import cutline.runtime.DialFailure;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.SystemName;
-import cutline.runtime.Untrusted;
-import cutline.runtime.Warning;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.process.Incarnation;
+import cutline.runtime.process.LocalProcess;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.Starts;
 import cutline.runtime.wire.CompleteSnapshot;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.KnownStart;
@@ -170,7 +174,7 @@ public final class Hellos {
   private @Nullable String wrongIdentity(Session session, Hello hello, @Nullable Peer peer) {
     NodeConfig config = context.config();
     String from = Untrusted.line(hello.getFrom());
-    String dialled = session.dialled();
+    String dialed = session.dialed();
     if (!isSameSystem(hello, peer)) {
       return "they belong to different systems (%s belongs to %s, %s belongs to %s)"
           .formatted(from, Untrusted.line(hello.getSystem()), config.name(), local.system());
@@ -181,10 +185,10 @@ public final class Hellos {
       return "a second process was started as %s, with another store".formatted(from);
     } else if (peer == null) {
       return "%s is not a peer of %s".formatted(from, config.name());
-    } else if (dialled == null && !hello.getQuestion() && peer.link().dials()) {
+    } else if (dialed == null && !hello.getQuestion() && peer.link().dials()) {
       return "%s connects to %s, not the other way around".formatted(config.name(), from);
-    } else if (dialled != null && !dialled.equals(hello.getFrom())) {
-      return "it is %s, but %s was expected".formatted(from, dialled);
+    } else if (dialed != null && !dialed.equals(hello.getFrom())) {
+      return "it is %s, but %s was expected".formatted(from, dialed);
     }
     return hello.getIncarnation() < 1 ? "it names no incarnation" : null;
   }
@@ -197,7 +201,8 @@ public final class Hellos {
         isSameEpoch && !restores.isDecided()
             ? HelloVerdict.on(hello, peer)
             : new HelloVerdict.OtherEpoch();
-    if (!(verdict instanceof HelloVerdict.Outdated) && starts.lacks(peer, hello.getKnown())) {
+    if (!(verdict instanceof HelloVerdict.Outdated)
+        && starts.lacks(peer.name(), hello.getKnown())) {
       return new HelloVerdict.Outdated(Starts.objection(peer.name(), context.name()));
     }
     restores.learn(hello);

@@ -1,6 +1,8 @@
 package cutline.runtime.channel;
 
 import static cutline.runtime.Invariant.check;
+import static cutline.runtime.time.Timed.AT_ONCE;
+import static cutline.runtime.time.Timed.NEVER;
 
 import cutline.runtime.wire.Hello;
 import java.time.Duration;
@@ -70,7 +72,11 @@ public final class Link {
   /** The connection that carries the channels; {@code null} if the peer is disconnected. */
   private @Nullable Session session;
 
-  private long sessionEnded = Long.MIN_VALUE;
+  /**
+   * Until then, the peer's name is kept free for its last process; see {@link #RESERVATION_TIME}.
+   */
+  private long reservedUntil = AT_ONCE;
+
   private int failures;
   private final SequencedSet<String> reported = new LinkedHashSet<>();
 
@@ -90,10 +96,10 @@ public final class Link {
   }
 
   long dialAt() {
-    return dials && state instanceof Idle idle ? idle.redialAt() : Long.MAX_VALUE;
+    return dials && state instanceof Idle idle ? idle.redialAt() : NEVER;
   }
 
-  void dialling() {
+  void dialing() {
     check(dials && state instanceof Idle, "a process dials one connection to a peer at a time");
     state = new Dialing();
     isUnreachable = false;
@@ -142,7 +148,7 @@ public final class Link {
   }
 
   long greetingDeadline() {
-    return state instanceof AwaitingHello awaiting ? awaiting.deadline() : Long.MAX_VALUE;
+    return state instanceof AwaitingHello awaiting ? awaiting.deadline() : NEVER;
   }
 
   void requireGreeting(long now) {
@@ -192,7 +198,7 @@ public final class Link {
   }
 
   boolean isOccupied(Hello newcomer, long now) {
-    return session != null || (!newcomer.getClaimed() && now - RESERVATION_TIME < sessionEnded);
+    return session != null || (!newcomer.getClaimed() && now < reservedUntil);
   }
 
   void establish(Offer agreed) {
@@ -204,9 +210,9 @@ public final class Link {
   }
 
   /** Handles the end of a connection. Returns whether it was the current {@link #session}. */
-  boolean closed(Session ended, boolean wasDialled, long now) {
+  boolean closed(Session ended, boolean wasDialed, long now) {
     Offer offer = offer();
-    if (wasDialled) {
+    if (wasDialed) {
       dialEnded(now);
     } else if (offer != null && offer.session() == ended) {
       state = new Idle(0);
@@ -215,7 +221,7 @@ public final class Link {
       return false;
     }
     session = null;
-    sessionEnded = now;
+    reservedUntil = now + RESERVATION_TIME;
     return true;
   }
 

@@ -1,6 +1,7 @@
 package cutline.runtime.channel;
 
-import cutline.runtime.DialFailure;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.process.CallAdmission;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Hello;
@@ -49,6 +50,7 @@ public sealed interface Mail {
 
   record Numbered(Entry entry, long digest, int bytes) {}
 
-  /** A request waits while the process is waiting for its peers. Other tasks run at once. */
-  record Task(Runnable action, Consumer<Exception> failed, boolean isRequest) implements Mail {}
+  /** A call to run on the process's thread. {@code failed} receives its refusal or exception. */
+  record Task(Runnable action, Consumer<Exception> failed, CallAdmission.Need need)
+      implements Mail {}
 }

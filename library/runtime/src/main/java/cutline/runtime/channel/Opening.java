@@ -1,6 +1,6 @@
 package cutline.runtime.channel;
 
-import cutline.runtime.DialFailure;
+import cutline.runtime.network.DialFailure;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
 

@@ -1,11 +1,13 @@
 package cutline.runtime.channel;
 
 import static cutline.runtime.Invariant.check;
+import static cutline.runtime.time.Timed.NEVER;
 
 import cutline.core.ChannelOrder;
 import cutline.runtime.ChannelLimits;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Store;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.store.Store;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import java.util.ArrayDeque;
@@ -395,7 +397,7 @@ public final class Outbox {
 
   long nextDue() {
     OutboxEntry first = first().peek();
-    return first == null || bytesInFlight >= WINDOW_BYTES ? Long.MAX_VALUE : first.due();
+    return first == null || bytesInFlight >= WINDOW_BYTES ? NEVER : first.due();
   }
 
   public void transmit(long now, List<byte[]> into) {

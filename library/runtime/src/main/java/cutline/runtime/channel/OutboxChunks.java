@@ -3,10 +3,11 @@ package cutline.runtime.channel;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import cutline.runtime.ChannelLimits;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Store;
-import cutline.runtime.StoreKey;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.process.BufferedStore;
 import cutline.runtime.saved.SavedEntries;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,7 @@
 package cutline.runtime.channel;
 
+import static cutline.runtime.time.Timed.AT_ONCE;
+
 import cutline.runtime.wire.Entry;
 
 /**
@@ -10,7 +12,7 @@ import cutline.runtime.wire.Entry;
 record OutboxEntry(long number, byte[] frame, long due, Outbox.Kind kind) {
 
   static OutboxEntry of(Entry entry, byte[] frame) {
-    return new OutboxEntry(entry.getNumber(), frame, Long.MIN_VALUE, Outbox.Kind.of(entry));
+    return new OutboxEntry(entry.getNumber(), frame, AT_ONCE, Outbox.Kind.of(entry));
   }
 
   int messages() {

@@ -1,16 +1,22 @@
 package cutline.runtime.channel;
 
 import static cutline.runtime.Invariant.check;
+import static cutline.runtime.time.Timed.AT_ONCE;
+import static cutline.runtime.time.Timed.NEVER;
 
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.core.Topology;
 import cutline.runtime.ChannelLimits;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Store;
-import cutline.runtime.StoreKey;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.process.Incarnation;
+import cutline.runtime.process.NodeContext;
 import cutline.runtime.saved.SavedPeer;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
+import cutline.runtime.time.Timed;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
@@ -106,10 +112,10 @@ public final class Peer {
   private boolean changed;
 
   /**
-   * When to acknowledge the {@link #received} entries; {@code Long.MAX_VALUE} if all of them have
-   * been acknowledged.
+   * When to acknowledge the {@link #received} entries; {@link Timed#NEVER} if all of them have been
+   * acknowledged.
    */
-  private long acknowledgeBy = Long.MAX_VALUE;
+  private long acknowledgeBy = NEVER;
 
   private int owedMarkers;
 
@@ -368,7 +374,7 @@ public final class Peer {
   }
 
   boolean isOwedAcknowledgement() {
-    return acknowledgeBy != Long.MAX_VALUE;
+    return acknowledgeBy != NEVER;
   }
 
   /**
@@ -382,12 +388,12 @@ public final class Peer {
   }
 
   /** Returns when there is something to send. */
-  long nextAction() {
-    return isConnected() ? nextTransmission() : Long.MAX_VALUE;
+  long dueAt() {
+    return isConnected() ? nextTransmission() : NEVER;
   }
 
   private long nextTransmission() {
-    return !signals.isEmpty() ? Long.MIN_VALUE : Math.min(acknowledgeBy, outbox.nextDue());
+    return !signals.isEmpty() ? AT_ONCE : Math.min(acknowledgeBy, outbox.nextDue());
   }
 
   /**
@@ -407,7 +413,7 @@ public final class Peer {
     if (isOwedAcknowledgement()) {
       int distance = pressure.distanceToReport(now);
       frames.add(Session.acknowledgement(received, ownStopReason, distance));
-      acknowledgeBy = distance > 0 ? now + BackPressure.REPEAT_INTERVAL : Long.MAX_VALUE;
+      acknowledgeBy = distance > 0 ? now + BackPressure.REPEAT_INTERVAL : NEVER;
       owedMarkers = 0;
       hasReportedStop = !ownStopReason.isEmpty();
     }

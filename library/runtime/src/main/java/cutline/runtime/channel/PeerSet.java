@@ -1,12 +1,14 @@
 package cutline.runtime.channel;
 
 import static cutline.runtime.Invariant.check;
+import static cutline.runtime.time.Timed.NEVER;
 
-import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
-import cutline.runtime.EngineRefusedException;
-import cutline.runtime.Store;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.process.Membership;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.store.Store;
 import cutline.runtime.wire.Hello;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -24,17 +26,9 @@ public final class PeerSet implements Iterable<Peer> {
 
   private final NodeContext<?, ?> context;
   private final List<Peer> peers = new ArrayList<>();
-  private @Nullable String outdatedReason;
-
-  /**
-   * The snapshot that is being restored, if any. During a restore, the application can send only
-   * replies.
-   */
-  private @Nullable SnapshotId restoring;
-
   private @Nullable String disagreement;
 
-  public PeerSet(NodeContext<?, ?> context, Membership membership) {
+  public PeerSet(NodeContext<?, ?> context, Membership membership) throws Store.StoreException {
     this.context = context;
     for (int index = 0; index < context.topology().size(); index++) {
       if (index != context.self()) {
@@ -42,6 +36,7 @@ public final class PeerSet implements Iterable<Peer> {
         peers.add(
             new Peer(
                 context.topology(), context.self(), index, context.config().channels(), isAdded));
+        peers.getLast().load(context, context.step().now());
       }
     }
   }
@@ -90,10 +85,11 @@ public final class PeerSet implements Iterable<Peer> {
     }
   }
 
-  public long nextAction() {
-    long next = Long.MAX_VALUE;
+  /** Returns when there is something to send. */
+  public long dueAt() {
+    long next = NEVER;
     for (Peer peer : peers) {
-      next = Math.min(next, peer.nextAction());
+      next = Math.min(next, peer.dueAt());
     }
     return next;
   }
@@ -110,7 +106,7 @@ public final class PeerSet implements Iterable<Peer> {
       }
       owesAcknowledgement |= peer.isConnected() && peer.isOwedAcknowledgement();
     }
-    return owesAcknowledgement && nextAction() > now;
+    return owesAcknowledgement && dueAt() > now;
   }
 
   /** Notes which processes a peer has listed in its hello. */
@@ -154,77 +150,22 @@ public final class PeerSet implements Iterable<Peer> {
     return disagreement;
   }
 
-  public @Nullable String outdatedReason() {
-    return outdatedReason;
+  /** Returns whether the process is connected to every peer. */
+  public boolean areAllConnected() {
+    return peers.stream().allMatch(Peer::isConnected);
   }
 
-  /** Throws an {@link EngineRefusedException} if this process knows that its state is outdated. */
-  public void requireUpToDate() {
-    if (outdatedReason != null) {
-      throw outdated();
-    }
-  }
-
-  EngineRefusedException outdated() {
-    return new EngineRefusedException(
-        EngineRefusedException.Kind.OUTDATED_STATE,
-        "this process was started without its latest state: %s. %s"
-            .formatted(outdatedReason, wayOut()));
-  }
-
-  /** A store that has never known a peer still counts as empty at the next start. */
-  boolean wasStoreEmpty() {
-    return peers.stream().allMatch(peer -> peer.incarnation() == null);
-  }
-
-  /** Returns what to do about an outdated store, in sentences. */
-  String wayOut() {
-    if (wasStoreEmpty() || context.store().howToAcceptLoss().isEmpty()) {
-      return "Start it with its earlier store. If that is lost, start anew from a saved snapshot";
-    }
-    boolean lacksOnlyStarts =
-        peers.stream()
-            .map(Peer::outdatedReason)
-            .allMatch(why -> why == null || Starts.isAbout(why));
-    return "Put back the newest copy. If there is none, "
-        + (lacksOnlyStarts
-            ? "accept the loss of what no peer has seen: %s, and restart"
-                .formatted(context.store().howToAcceptLoss())
-            : "start anew from a saved snapshot");
+  /** Returns how a peer has shown that this process's store isn't the newest, if one has. */
+  @Nullable String outdatedReason() {
+    return peers.stream()
+        .map(Peer::outdatedReason)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
   public void forgetObjections() {
-    peers.forEach(peer -> setOutdatedReason(peer, null));
-  }
-
-  void setOutdatedReason(Peer by, @Nullable String sentence) {
-    by.setOutdatedReason(sentence);
-    outdatedReason = null;
-    for (Peer peer : peers) {
-      outdatedReason = outdatedReason == null ? peer.outdatedReason() : outdatedReason;
-    }
-  }
-
-  public @Nullable SnapshotId restoring() {
-    return restoring;
-  }
-
-  /**
-   * Throws an {@link EngineRefusedException} while this process waits for the outcome of a restore.
-   */
-  public void requireNoRestore() {
-    if (restoring != null) {
-      throw new EngineRefusedException(EngineRefusedException.Kind.BUSY, inProgress(restoring));
-    }
-  }
-
-  /** Returns the reason to give for refusing work during a restore of this snapshot. */
-  public static String inProgress(SnapshotId snapshot) {
-    return "a restore of snapshot " + snapshot + " is in progress";
-  }
-
-  public void restoring(@Nullable SnapshotId snapshot) {
-    restoring = snapshot;
+    peers.forEach(peer -> peer.setOutdatedReason(null));
   }
 
   public void save(BufferedStore store, SnapshotMachine<?> machine) throws Store.StoreException {
@@ -246,18 +187,12 @@ public final class PeerSet implements Iterable<Peer> {
     peers.forEach(Peer::committed);
   }
 
-  public void load(long now) throws Store.StoreException {
-    for (Peer peer : peers) {
-      peer.load(context, now);
-      setOutdatedReason(peer, peer.outdatedReason());
-    }
-  }
-
   public void checkInvariants(SnapshotMachine<?> machine) {
     for (Peer peer : peers) {
       peer.checkInvariants(machine);
       check(
-          outdatedReason == null || !peer.isConnected(), "an outdated process has no connections");
+          outdatedReason() == null || !peer.isConnected(),
+          "an outdated process has no connections");
     }
   }
 }

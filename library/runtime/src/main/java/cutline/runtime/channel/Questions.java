@@ -1,8 +1,9 @@
 package cutline.runtime.channel;
 
-import cutline.runtime.DialFailure;
-import cutline.runtime.Transport;
 import cutline.runtime.channel.Standing.Answer;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Transport;
+import cutline.runtime.time.Timed;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +19,24 @@ import org.jspecify.annotations.Nullable;
  * <p>A running process keeps asking the peers that should dial it but don't, because they may be
  * connected to another process with its name.
  */
-public final class Questions implements Opening {
+public final class Questions implements Opening, Timed {
 
   private final PeerSet peers;
   private final Hellos hellos;
   private final Trust trust;
   private final Hellos.Restores restores;
+  private final Transport transport;
+  private final Mailbox mailbox;
 
-  public Questions(PeerSet peers, Hellos hellos, Trust trust, Hellos.Restores restores) {
+  public Questions(
+      PeerSet peers,
+      Hellos hellos,
+      Trust trust,
+      Hellos.Restores restores,
+      Transport transport,
+      Mailbox mailbox) {
+    this.transport = transport;
+    this.mailbox = mailbox;
     this.peers = peers;
     this.hellos = hellos;
     this.trust = trust;
@@ -33,8 +44,9 @@ public final class Questions implements Opening {
   }
 
   /** Returns when there is a question to ask, or one to give up on. */
-  public long nextAction() {
-    long next = Long.MAX_VALUE;
+  @Override
+  public long dueAt(long now) {
+    long next = NEVER;
     for (Witness witness : trust.witnesses()) {
       next = Math.min(next, Math.min(witness.link().greetingDeadline(), askAt(witness)));
     }
@@ -44,15 +56,15 @@ public final class Questions implements Opening {
   private long askAt(Witness witness) {
     boolean mayConnect = trust.standing().mayConnect();
     if (trust.isRival(witness)) {
-      return mayConnect ? Long.MAX_VALUE : witness.link().dialAt();
+      return mayConnect ? NEVER : witness.link().dialAt();
     }
     Link link = peers.get(witness.name()).link();
     if (link.hasHello()) {
-      return Long.MAX_VALUE;
+      return NEVER;
     } else if (witness.hasStray() || (!mayConnect && !hasVouched(witness))) {
       return witness.link().dialAt();
     }
-    return mayConnect && link.dials() ? Long.MAX_VALUE : witness.refreshAt();
+    return mayConnect && link.dials() ? NEVER : witness.refreshAt();
   }
 
   private boolean hasVouched(Witness witness) {
@@ -60,11 +72,12 @@ public final class Questions implements Opening {
   }
 
   /** Gives up on overdue questions, and asks those that are due. */
-  public void ask(Transport transport, Mailbox mailbox, long now) {
+  @Override
+  public void runDue(long now) {
     for (Witness witness : trust.witnesses()) {
       witness.link().requireGreeting(now);
       if (askAt(witness) <= now) {
-        witness.dialling(() -> transport.addresses(witness.name()));
+        witness.dialing(() -> transport.addresses(witness.name()));
         transport.dial(
             witness.name(),
             Session.dialer(mailbox, witness.name(), true, witness.isCountingMisses()));
@@ -96,7 +109,7 @@ public final class Questions implements Opening {
    * there, which this method notes.
    */
   private @Nullable Peer end(Session session, Answer ifRival, long now) {
-    String name = session.dialled();
+    String name = session.dialed();
     if (name == null || !trust.witness(name).endQuestion(session)) {
       return null;
     } else if (trust.isRival(trust.witness(name))) {
@@ -109,7 +122,7 @@ public final class Questions implements Opening {
   @Override
   public void greeted(Session session, Hello hello, long now) {
     hellos.acceptInvitation(hello);
-    if (session.dialled() == null) {
+    if (session.dialed() == null) {
       answer(session, hello, now);
       return;
     }
@@ -166,7 +179,7 @@ public final class Questions implements Opening {
     if (peer != null) {
       trust.witness(peer.name()).heard(Answer.ABSENT, "doesn't answer", now);
     }
-    String name = session.dialled();
+    String name = session.dialed();
     if (name != null) {
       trust.witness(name).link().closed(session, true, now);
     }

@@ -1,6 +1,6 @@
 package cutline.runtime.channel;
 
-import cutline.runtime.Connection;
+import cutline.runtime.network.Connection;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Stops reading from a connection while too many of its bytes are still waiting to be handled. */

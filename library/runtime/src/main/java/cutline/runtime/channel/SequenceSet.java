@@ -1,7 +1,7 @@
 package cutline.runtime.channel;
 
 import com.google.protobuf.ByteString;
-import cutline.runtime.MalformedException;
+import cutline.runtime.encoding.MalformedException;
 import java.util.BitSet;
 
 /**

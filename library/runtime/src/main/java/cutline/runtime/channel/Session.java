@@ -1,9 +1,9 @@
 package cutline.runtime.channel;
 
-import cutline.runtime.Connection;
-import cutline.runtime.DialFailure;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Transport;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Transport;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
@@ -40,21 +40,21 @@ public final class Session implements Transport.Receiver {
   private @Nullable Acknowledgement last;
 
   /** The peer that this process has connected to; {@code null} if the peer made the connection. */
-  private final @Nullable String dialled;
+  private final @Nullable String dialed;
 
   private final boolean isQuestion;
 
   public Session(
-      Connection connection, Mailbox mailbox, @Nullable String dialled, boolean isQuestion) {
+      Connection connection, Mailbox mailbox, @Nullable String dialed, boolean isQuestion) {
     this.isQuestion = isQuestion;
     this.connection = connection;
     this.mailbox = mailbox;
     this.unhandled = new ReadThrottle(connection, MAX_UNHANDLED);
-    this.dialled = dialled;
+    this.dialed = dialed;
   }
 
-  @Nullable String dialled() {
-    return dialled;
+  @Nullable String dialed() {
+    return dialed;
   }
 
   /** Returns whether this connection carries one of the {@link Questions}, and no channel. */

@@ -1,11 +1,15 @@
 package cutline.runtime.channel;
 
-import cutline.runtime.EngineRefusedException;
-import cutline.runtime.Store;
-import cutline.runtime.Untrusted;
-import cutline.runtime.Warning;
 import cutline.runtime.channel.Standing.Answer;
 import cutline.runtime.channel.Standing.Evidence;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.process.Membership;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.Starts;
+import cutline.runtime.process.Status;
+import cutline.runtime.store.Store;
+import cutline.runtime.time.Timed;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
 import java.time.Duration;
@@ -18,14 +22,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what the peers say about this process's store, and keeps its {@link Standing}.
+ * Collects what the peers say about this process's store, and derives its {@link Standing} and its
+ * {@link Status} from that.
  *
  * <p>If a peer shows that the store isn't the newest, the process stores that as an
  * <i>objection</i>, so a restart doesn't help, even if the peer is offline by then. The witness
  * itself may be a process that should have been stopped long ago. So the objection stands only
  * until the right peer vouches. Everything else is forgotten at a restart.
  */
-public final class Trust {
+public final class Trust implements Timed {
 
   /** How long a request waits for the peers, and a process before it warns, in nanoseconds. */
   public static final long WAIT_TIMEOUT = Duration.ofSeconds(10).toNanos();
@@ -40,15 +45,16 @@ public final class Trust {
   private boolean wasVouchedFor;
   private Standing standing = Standing.CURRENT;
 
-  /** When to warn that the process is still waiting; {@code Long.MAX_VALUE} if it isn't. */
-  private long warnAt = Long.MAX_VALUE;
+  /** When to warn that the process is still waiting; {@link Timed#NEVER} if it isn't. */
+  private long warnAt = NEVER;
 
   private String lastWarning = "";
   private String lastWayOut = "";
 
   /** {@code earlier} is the object from before a restore; {@code null} after a start. */
-  public Trust(NodeContext<?, ?> context, PeerSet peers, @Nullable Trust earlier, long now) {
+  public Trust(NodeContext<?, ?> context, PeerSet peers, @Nullable Trust earlier) {
     this.context = context;
+    long now = context.step().now();
     this.peers = peers;
     if (earlier == null) {
       peers.forEach(peer -> witnesses.put(peer.name(), new Witness(peer.name(), now)));
@@ -61,8 +67,8 @@ public final class Trust {
   }
 
   /** Waits until no other process answers under this one's name, too. */
-  public void awaitRival(long now) {
-    witnesses.put(context.name(), new Witness(context.name(), now));
+  public void awaitRival() {
+    witnesses.put(context.name(), new Witness(context.name(), context.step().now()));
   }
 
   /** Skips the questions of a start, because the store can't have been lost or copied. */
@@ -87,7 +93,12 @@ public final class Trust {
     }
     standing = Standing.of(isInPlace, wasVouchedFor, evidence);
     wasVouchedFor |= standing.mayConnect();
-    warnAt = standing.isWaiting() ? Math.min(warnAt, now + WAIT_TIMEOUT) : Long.MAX_VALUE;
+    switch (standing.state()) {
+      case OUTDATED -> context.status().setByPeers(Status.State.OUTDATED, whyOutdated());
+      case ASKING, CONNECTING -> context.status().setByPeers(Status.State.WAITING, whyWaiting());
+      case CURRENT -> context.status().setByPeers(Status.State.RUNNING, "");
+    }
+    warnAt = standing.isWaiting() ? Math.min(warnAt, now + WAIT_TIMEOUT) : NEVER;
   }
 
   /** Makes the store's new place durable. Call this after each commit, before anything leaves. */
@@ -115,7 +126,7 @@ public final class Trust {
     // Two empty stores that were both refused mustn't clear each other. Nor may a peer that doesn't
     // say what it remembers, because it would accept an old copy sooner or later.
     if (hello.hasKnown() && (!hello.getOutdated() || hello.getKnown().getIncarnation() > 0)) {
-      peers.setOutdatedReason(peer, null);
+      peer.setOutdatedReason(null);
     }
     Witness witness = witness(peer.name());
     List<String> unknown = Membership.without(hello.getProcessesList(), context.topology().names());
@@ -169,12 +180,12 @@ public final class Trust {
   void objected(Peer peer, String reason, long now) {
     boolean wasOutdated = peers.outdatedReason() != null;
     witness(peer.name()).heard(Answer.REFUSED, reason, now);
-    peers.setOutdatedReason(peer, reason);
+    peer.setOutdatedReason(reason);
     peers.forEach(peers::disconnect);
-    if (!wasOutdated || !lastWayOut.equals(peers.wayOut())) {
-      lastWayOut = peers.wayOut();
+    if (!wasOutdated || !lastWayOut.equals(wayOut())) {
+      lastWayOut = wayOut();
       context.warn(
-          peers.wasStoreEmpty()
+          wasStoreEmpty()
               ? new Warning(
                   Warning.Kind.LOST_STATE,
                   "%s was started with an empty store, but %s knows it from before. %s"
@@ -186,18 +197,37 @@ public final class Trust {
     }
   }
 
-  /** Returns why the process can't confirm a request now. */
-  public EngineRefusedException refusal() {
-    return standing.isWaiting()
-        ? new EngineRefusedException(EngineRefusedException.Kind.PEER_OFFLINE, whyWaiting())
-        : peers.outdated();
+  /** A store that has never known a peer still counts as empty at the next start. */
+  private boolean wasStoreEmpty() {
+    return peers.list().stream().allMatch(peer -> peer.incarnation() == null);
+  }
+
+  private String whyOutdated() {
+    return "this process was started without its latest state: %s. %s"
+        .formatted(peers.outdatedReason(), wayOut());
+  }
+
+  /** Returns what to do about an outdated store, in sentences. */
+  private String wayOut() {
+    if (wasStoreEmpty() || context.store().howToAcceptLoss().isEmpty()) {
+      return "Start it with its earlier store. If that is lost, start anew from a saved snapshot";
+    }
+    boolean lacksOnlyStarts =
+        peers.list().stream()
+            .map(Peer::outdatedReason)
+            .allMatch(why -> why == null || Starts.isAbout(why));
+    return "Put back the newest copy. If there is none, "
+        + (lacksOnlyStarts
+            ? "accept the loss of what no peer has seen: %s, and restart"
+                .formatted(context.store().howToAcceptLoss())
+            : "start anew from a saved snapshot");
   }
 
   private String whyWaiting() {
     String sentence = context.name() + " is waiting for " + standing.reason();
     if (isInPlace || standing.awaited().contains(context.name())) {
       return sentence;
-    } else if (peers.wasStoreEmpty()) {
+    } else if (wasStoreEmpty()) {
       return sentence
           + ". Its store is new, so it must meet every peer once: start them. If it has run before, check the store's location";
     }
@@ -205,12 +235,14 @@ public final class Trust {
         .formatted(sentence, context.store().howToTrust());
   }
 
-  public long nextAction() {
+  @Override
+  public long dueAt(long now) {
     return warnAt;
   }
 
   /** Warns of a long wait, and again whenever its reason has changed. */
-  public void at(long now) {
+  @Override
+  public void runDue(long now) {
     if (warnAt <= now) {
       warnAt = now + WAIT_TIMEOUT;
       String sentence = whyWaiting();

@@ -11,9 +11,11 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.core.Topology;
-import cutline.runtime.Fragments;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Fragments;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
@@ -112,26 +114,11 @@ public final class WireMessages {
     return List.copyOf(carried);
   }
 
-  public static cutline.runtime.wire.SnapshotId id(SnapshotId id) {
-    return cutline.runtime.wire.SnapshotId.newBuilder()
-        .setInitiator(id.initiator())
-        .setIncarnation(id.incarnation())
-        .setNumber(id.number())
-        .build();
-  }
-
-  public static SnapshotId id(cutline.runtime.wire.SnapshotId id) throws MalformedException {
-    if (id.getInitiator().isEmpty() || id.getIncarnation() < 1 || id.getNumber() < 1) {
-      throw new MalformedException("an invalid snapshot id");
-    }
-    return new SnapshotId(id.getInitiator(), id.getIncarnation(), id.getNumber());
-  }
-
   public static Entry.Builder marker(Marker marker) {
     return Entry.newBuilder()
         .setMarker(
             cutline.runtime.wire.Marker.newBuilder()
-                .setSnapshot(id(marker.id()))
+                .setSnapshot(SnapshotIds.encode(marker.id()))
                 .setMessagesBefore(marker.messagesBefore()));
   }
 
@@ -139,13 +126,13 @@ public final class WireMessages {
     if (marker.getMessagesBefore() < 0) {
       throw new MalformedException("a marker with a count above 2^63");
     }
-    return new Marker(id(marker.getSnapshot()), marker.getMessagesBefore());
+    return new Marker(SnapshotIds.decode(marker.getSnapshot()), marker.getMessagesBefore());
   }
 
   public static Decision decision(SnapshotId id, SnapshotResult<?, ?> snapshot) {
     Decision.Builder decision =
         Decision.newBuilder()
-            .setSnapshot(id(id))
+            .setSnapshot(SnapshotIds.encode(id))
             .setStatus(Decision.Status.valueOf(snapshot.status().name()));
     String reason = snapshot.reason();
     return reason == null ? decision.build() : decision.setReason(Untrusted.line(reason)).build();
@@ -176,7 +163,7 @@ public final class WireMessages {
     for (int fragment = 0; fragment < cut.size(); fragment++) {
       fragments.add(
           ReportFragment.newBuilder()
-              .setSnapshot(id(id))
+              .setSnapshot(SnapshotIds.encode(id))
               .setFragment(fragment)
               .setFragments(cut.size())
               .setData(UnsafeByteOperations.unsafeWrap(cut.get(fragment)))

@@ -85,8 +85,8 @@ final class Witness {
     return wasOpen;
   }
 
-  void dialling(IntSupplier addresses) {
-    link.dialling();
+  void dialing(IntSupplier addresses) {
+    link.dialing();
     this.addresses = addresses;
   }
 

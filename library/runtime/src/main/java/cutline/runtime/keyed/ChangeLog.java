@@ -4,11 +4,11 @@ import static cutline.runtime.Invariant.check;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Store;
-import cutline.runtime.StoreKey;
-import cutline.runtime.Untrusted;
-import cutline.runtime.channel.BufferedStore;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import java.io.IOException;

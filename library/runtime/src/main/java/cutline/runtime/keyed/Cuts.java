@@ -4,9 +4,9 @@ import static cutline.runtime.Invariant.check;
 
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
-import cutline.runtime.Store;
-import cutline.runtime.StoreKey;
-import cutline.runtime.channel.BufferedStore;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import java.nio.charset.StandardCharsets;

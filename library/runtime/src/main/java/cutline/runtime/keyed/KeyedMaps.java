@@ -1,9 +1,9 @@
 package cutline.runtime.keyed;
 
-import cutline.runtime.CallGuard;
 import cutline.runtime.DueTime;
-import cutline.runtime.MalformedException;
-import cutline.runtime.MessageCodec;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.MessageCodec;
+import cutline.runtime.process.CallGuard;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

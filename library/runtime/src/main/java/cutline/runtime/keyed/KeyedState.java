@@ -5,9 +5,9 @@ import static cutline.runtime.Invariant.check;
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.DueTime;
-import cutline.runtime.Store;
-import cutline.runtime.StoreKey;
-import cutline.runtime.channel.BufferedStore;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.KeyedPiece;
@@ -38,7 +38,7 @@ public final class KeyedState {
   static final int MAX_BYTES = 56 * 1024;
 
   private static final int MAX_NAME_LENGTH = 64;
-  static final int MAX_KEY_LENGTH = 512;
+  public static final int MAX_KEY_LENGTH = 512;
 
   private static final Cell NO_VALUE_YET = new Cell("");
 

@@ -1,9 +1,12 @@
 package cutline.runtime.keyed;
 
+import static cutline.runtime.time.Timed.NEVER;
+
 import cutline.runtime.DueTime;
-import cutline.runtime.StoreKey;
 import cutline.runtime.Trigger;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.store.StoreKey;
+import cutline.runtime.time.Timed;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -89,13 +92,13 @@ public final class TimerQueue {
     return failures.firstEntry();
   }
 
-  /** Returns the earliest time of all timers, even failed ones; {@code Long.MAX_VALUE} if none. */
+  /** Returns the earliest time of all timers, even failed ones; {@link Timed#NEVER} if none. */
   public long earliest() {
     return Math.min(earliest(waiting), earliest(failed));
   }
 
   private static long earliest(NavigableSet<Timer> timers) {
-    return timers.isEmpty() ? Long.MAX_VALUE : timers.first().due();
+    return timers.isEmpty() ? NEVER : timers.first().due();
   }
 
   /** Sets a timer apart until it changes, or the process is restarted or restored. */

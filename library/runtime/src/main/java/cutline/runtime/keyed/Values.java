@@ -1,16 +1,14 @@
 package cutline.runtime.keyed;
 
 import com.google.protobuf.Message;
+import cutline.runtime.encoding.Scalars;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,22 +24,6 @@ import org.jspecify.annotations.Nullable;
  * Tells whether an application's value can change, and whether two values have the same content.
  */
 public final class Values {
-
-  private static final Set<Class<?>> SCALARS =
-      new HashSet<>(
-          List.of(
-              String.class,
-              Boolean.class,
-              Character.class,
-              Byte.class,
-              Short.class,
-              Integer.class,
-              Long.class,
-              Float.class,
-              Double.class,
-              BigInteger.class,
-              BigDecimal.class,
-              UUID.class));
 
   /** The collections that nobody can modify, not even through a view. */
   private static final Set<Class<?>> FROZEN =
@@ -73,7 +54,7 @@ public final class Values {
     return switch (value) {
       case null -> true;
       case Object same when same == earlier -> true;
-      case Object scalar when SCALARS.contains(scalar.getClass()) -> true;
+      case Object scalar when Scalars.contains(scalar.getClass()) -> true;
       case Record record -> hasImmutableFields(record, earlier);
       case Message unused -> true;
       case Collection<?> all ->

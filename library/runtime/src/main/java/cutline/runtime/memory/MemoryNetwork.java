@@ -1,7 +1,7 @@
 package cutline.runtime.memory;
 
-import cutline.runtime.DialFailure;
-import cutline.runtime.Transport;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Transport;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -92,9 +92,9 @@ public final class MemoryNetwork {
       MemoryConnection near = new MemoryConnection(from, to, carrier, ends::remove);
       MemoryConnection far = near.otherEnd();
       ends.addAll(List.of(near, far));
-      Transport.Receiver dialled = dialer.connected(near);
+      Transport.Receiver dialed = dialer.connected(near);
       Transport.Receiver accepted = acceptor.accepted(far);
-      near.open(dialled);
+      near.open(dialed);
       far.open(accepted);
     };
   }

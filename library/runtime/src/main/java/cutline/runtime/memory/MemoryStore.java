@@ -1,7 +1,7 @@
 package cutline.runtime.memory;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;

@@ -31,7 +31,7 @@ final class Answers {
   /** Returns whether the commit may begin, which it may not after {@link #close}. */
   synchronized boolean beginCommit(List<Runnable> afterCommit) {
     if (!isClosed) {
-      actions = List.copyOf(afterCommit);
+      actions = afterCommit;
       isDurable = false;
     }
     return !isClosed;

@@ -1,8 +1,8 @@
 package cutline.runtime.node;
 
 import cutline.runtime.DueTime;
-import cutline.runtime.MalformedException;
-import cutline.runtime.MessageCodec;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.keyed.Values;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

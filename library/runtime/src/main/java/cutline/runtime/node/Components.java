@@ -1,28 +1,30 @@
 package cutline.runtime.node;
 
 import cutline.core.SnapshotMachine;
-import cutline.runtime.Store;
-import cutline.runtime.Warning;
 import cutline.runtime.application.ApplicationInvoker;
 import cutline.runtime.application.CommittedEventReporter;
+import cutline.runtime.application.Pause;
+import cutline.runtime.application.Ticks;
+import cutline.runtime.application.TimerRunner;
 import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.Handshakes;
 import cutline.runtime.channel.Hellos;
-import cutline.runtime.channel.Incarnation;
-import cutline.runtime.channel.LocalProcess;
-import cutline.runtime.channel.NodeContext;
-import cutline.runtime.channel.Opening;
+import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Questions;
-import cutline.runtime.channel.Starts;
 import cutline.runtime.channel.Trust;
 import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
-import cutline.runtime.keyed.KeyedStateFetcher;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.network.Transport;
+import cutline.runtime.process.LocalProcess;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.Starts;
 import cutline.runtime.snapshot.Initiator;
+import cutline.runtime.snapshot.KeyedStateFetcher;
 import cutline.runtime.snapshot.RestoreProtocol;
 import cutline.runtime.snapshot.SnapshotParticipant;
-import java.util.concurrent.atomic.AtomicReference;
+import cutline.runtime.store.Store;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,69 +47,59 @@ record Components<S, M>(
     Trust trust,
     Questions questions,
     Handshakes handshakes,
-    TimerRunner<M> timers) {
+    Pause pause,
+    TimerRunner<M> timers,
+    Ticks<M> ticks,
+    Calls calls,
+    OwnerCheck ownerCheck) {
 
   /**
-   * Loads the components. The order matters in these places:
+   * Loads the components. Two rules decide the order:
    *
    * <ol>
-   *   <li>{@code local} refuses another process's store, and {@code invoker.load} a state that it
-   *       can't read. Both precede {@code finishRestore}, the only load that may commit.
-   *   <li>{@code snapshots.load} drops old cuts of the keyed state, so it follows everything that
-   *       needs one: {@code finishRestore} restores a cut, and {@code restores.load} pins the cut
-   *       that this process has promised to restore.
-   *   <li>{@code invoker.at} precedes {@code snapshots.load}, which takes the time from there.
-   *   <li>Stored messages wait for {@link #resume}. Delivering them needs all components, and the
-   *       engine's thread.
+   *   <li>Only {@code finishRestore} may commit. So it follows the checks that refuse another
+   *       process's store, and a state that the application can't read.
+   *   <li>{@code snapshots.load} drops old cuts of the keyed state. So it follows {@code
+   *       finishRestore}, which reads a cut, and {@code restores.load}, which pins one.
    * </ol>
    *
    * @param earlier the components before a restore; {@code null} if the process has just started
    */
   static <S, M> Components<S, M> load(
-      NodeContext<S, M> context, long nonce, @Nullable Components<S, M> earlier, long now)
+      NodeContext<S, M> context,
+      Transport transport,
+      Mailbox mailbox,
+      long nonce,
+      @Nullable Components<S, M> earlier)
       throws Store.StoreException {
     LocalProcess local = new LocalProcess(context);
-    boolean acceptsLoss = earlier == null && local.isResumed() && context.store().hasAcceptedLoss();
-    if (acceptsLoss) {
-      local.skipLostStarts();
-    }
     PeerSet peers = new PeerSet(context, local.membership());
+    if (earlier == null && local.isResumed() && context.store().hasAcceptedLoss()) {
+      local.skipLostStarts();
+      peers.forgetObjections(); // A peer whose messages disagree objects again.
+    }
     CommittedEventReporter<S, M> events = new CommittedEventReporter<>(context, local);
     // The entries may fill most of the heap, so a restore changes them in place.
     KeyedState keyed = earlier == null ? loadKeyedState(context) : earlier.keyed;
-    AtomicReference<SnapshotMachine<?>> machine = new AtomicReference<>();
-    ApplicationInvoker<S, M> invoker =
-        new ApplicationInvoker<>(context, peers, machine::get, events, keyed);
-    TimerRunner<M> timers = new TimerRunner<>(context, invoker, keyed);
-    UndeliveredMessages<M> undelivered = new UndeliveredMessages<>(context, invoker, events);
     SnapshotParticipant<S, M> snapshots =
-        new SnapshotParticipant<>(context, local, peers, events, keyed, invoker, undelivered);
-    machine.set(snapshots.machine());
+        new SnapshotParticipant<>(context, local, peers, events, keyed);
+    ApplicationInvoker<S, M> invoker = snapshots.invoker();
     Initiator<S, M> initiator = new Initiator<>(context, local, peers, snapshots, nonce);
     RestoreProtocol restores = new RestoreProtocol(context, local, peers, snapshots, initiator);
-    KeyedStateFetcher fetcher = new KeyedStateFetcher(context, peers, snapshots::piece);
-    events.load();
-    peers.load(now);
-    if (acceptsLoss) {
-      peers.forgetObjections(); // A peer whose messages disagree objects again.
-    }
-    invoker.at(now);
+
     invoker.load();
     keyed.finishRestore();
     restores.load();
     snapshots.load();
-    undelivered.load();
-    timers.load();
-    initiator.load(now);
+    snapshots.undelivered().load();
+    initiator.load(context.step().now());
     local.save(local.lastSnapshot());
-    Starts starts =
-        new Starts(
-            context.store(),
-            new Incarnation(local.incarnation(), nonce),
-            peers,
-            local.membership().justAdded());
-    Trust trust = new Trust(context, peers, earlier == null ? null : earlier.trust, now);
+
+    Starts starts = new Starts(context, local, nonce);
+    Trust trust = new Trust(context, peers, earlier == null ? null : earlier.trust);
     Hellos hellos = new Hellos(context, local, peers, starts, trust, restores);
+    Pause pause = new Pause(context, peers);
+    OwnerCheck ownerCheck = new OwnerCheck(context);
     return new Components<>(
         context,
         local,
@@ -115,15 +107,19 @@ record Components<S, M>(
         events,
         keyed,
         invoker,
-        undelivered,
+        snapshots.undelivered(),
         snapshots,
         initiator,
         restores,
-        fetcher,
+        new KeyedStateFetcher(context, peers, snapshots::piece),
         trust,
-        new Questions(peers, hellos, trust, restores),
-        new Handshakes(context, local, peers, starts, trust, hellos, restores),
-        timers);
+        new Questions(peers, hellos, trust, restores, transport, mailbox),
+        new Handshakes(context, local, peers, starts, trust, hellos, restores, transport, mailbox),
+        pause,
+        new TimerRunner<>(context, invoker, keyed, pause),
+        new Ticks<>(context, invoker, pause, earlier == null ? null : earlier.ticks),
+        new Calls(context, invoker, ownerCheck, earlier == null ? null : earlier.calls),
+        ownerCheck);
   }
 
   private static KeyedState loadKeyedState(NodeContext<?, ?> context) throws Store.StoreException {
@@ -139,10 +135,6 @@ record Components<S, M>(
     return new KeyedState(context.store(), cuts);
   }
 
-  Opening opening(boolean isQuestion) {
-    return isQuestion ? questions : handshakes;
-  }
-
   SnapshotMachine<?> machine() {
     return snapshots.machine();
   }
@@ -156,40 +148,20 @@ record Components<S, M>(
     peers.takeOver(earlier.peers);
   }
 
-  /** Continues the work that was in the store. Call this once, in the first step. */
-  void resume(long now, StepClock clock) {
+  /**
+   * Continues the work that was in the store. That may call the application, so it waits for the
+   * first step.
+   */
+  void resume(long now) {
     handshakes.settle(now);
     // Only an observed process can't put this off. That is a bank's, whose deliveries send nothing.
-    undelivered.replay(() -> !trust.standing().mayConnect() || clock.isOutOfTime());
+    undelivered.replay(
+        () -> !trust.standing().mayConnect() || context.step().clock().isOutOfTime());
     events.reportStart();
     local.membership().reportChange();
     initiator.endSnapshotsOfOtherProcesses(now);
     snapshots.abandonIfLarge();
     initiator.abortIfLarge(now);
-  }
-
-  void endStep(long now) {
-    timers.deleteOldNotes();
-    initiator.expire(now);
-    snapshots.expire(now);
-    restores.at(now);
-    trust.at(now);
-    fetcher.at(now);
-  }
-
-  long nextDeadline(long now) {
-    return Math.min(
-        Math.min(
-            Math.min(initiator.nextAction(), events.dueAt()),
-            Math.min(snapshots.nextAction(), restores.deadline())),
-        Math.min(
-            Math.min(nextDial(), trust.nextAction()),
-            Math.min(peers.nextAction(), fetcher.nextAction(now))));
-  }
-
-  /** Returns when there is a connection to make, or one to give up on. */
-  long nextDial() {
-    return Math.min(questions.nextAction(), handshakes.nextAction());
   }
 
   void checkInvariants() {

@@ -1,11 +1,11 @@
 package cutline.runtime.node;
 
 import com.google.protobuf.ByteString;
-import cutline.runtime.Connection;
-import cutline.runtime.Identity;
-import cutline.runtime.MalformedException;
 import cutline.runtime.channel.ReadThrottle;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.Identity;
 import cutline.runtime.wire.Frame;
 import java.util.ArrayDeque;
 import java.util.List;

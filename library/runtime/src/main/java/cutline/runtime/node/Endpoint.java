@@ -1,12 +1,12 @@
 package cutline.runtime.node;
 
-import cutline.runtime.Connection;
-import cutline.runtime.Identity;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Transport;
-import cutline.runtime.Untrusted;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Session;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.Identity;
+import cutline.runtime.network.Transport;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Refusal;
 import java.util.LinkedHashSet;

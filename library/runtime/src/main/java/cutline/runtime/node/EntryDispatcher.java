@@ -1,13 +1,13 @@
 package cutline.runtime.node;
 
 import cutline.core.SnapshotId;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Warning;
 import cutline.runtime.channel.Mail;
-import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.Session;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.process.NodeContext;
 import cutline.runtime.wire.Entry;
 import java.util.List;
 import java.util.Objects;
@@ -25,7 +25,7 @@ final class EntryDispatcher {
   EntryDispatcher(Components<?, ?> components) {
     this.components = components;
     this.context = components.context();
-    this.inboxes = new Inboxes(components.undelivered(), components.trust(), this::handleEntry);
+    this.inboxes = new Inboxes(components, this::handleEntry);
   }
 
   Inboxes inboxes() {
@@ -54,7 +54,7 @@ final class EntryDispatcher {
         }
       }
     }
-    inboxes.work();
+    inboxes.runDue(now);
   }
 
   /** Entries stay in order, so a snapshot whose marker or report is stuck could only time out. */
@@ -90,7 +90,7 @@ final class EntryDispatcher {
   }
 
   private void handleEntry(Peer peer, Mail.Numbered numbered) {
-    long now = components.invoker().now();
+    long now = context.step().now();
     Entry entry = numbered.entry();
     peer.oweAcknowledgement(entry, now);
     if (peer.received().contains(entry.getNumber())) {

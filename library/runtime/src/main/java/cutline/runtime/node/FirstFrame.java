@@ -1,8 +1,8 @@
 package cutline.runtime.node;
 
-import cutline.runtime.MalformedException;
-import cutline.runtime.Transport;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.network.Transport;
 import cutline.runtime.wire.Frame;
 import org.jspecify.annotations.Nullable;
 

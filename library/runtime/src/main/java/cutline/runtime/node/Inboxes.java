@@ -1,11 +1,15 @@
 package cutline.runtime.node;
 
+import cutline.runtime.application.Pause;
 import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.Session;
 import cutline.runtime.channel.Trust;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.time.StepClock;
+import cutline.runtime.time.Timed;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BiConsumer;
@@ -15,7 +19,7 @@ import java.util.function.BiConsumer;
  * each step handles only a few entries, so a backlog holds up neither other channels nor calls.
  * Nothing here is durable: the senders keep these entries until they are acknowledged.
  */
-final class Inboxes {
+final class Inboxes implements Timed {
 
   /** A step that is out of time ends after a multiple of this many entries. */
   private static final int STRIDE = 16;
@@ -31,6 +35,8 @@ final class Inboxes {
 
   private final UndeliveredMessages<?> undelivered;
   private final Trust trust;
+  private final NodeContext<?, ?> context;
+  private final Pause pause;
   private final BiConsumer<Peer, Mail.Numbered> handler;
 
   /** The inboxes that aren't empty, in the order of their next turns. */
@@ -38,18 +44,18 @@ final class Inboxes {
 
   private int budget;
   private int overdueSteps;
-  private StepClock clock = StepClock.NONE;
 
-  Inboxes(
-      UndeliveredMessages<?> undelivered, Trust trust, BiConsumer<Peer, Mail.Numbered> handler) {
-    this.trust = trust;
-    this.undelivered = undelivered;
+  Inboxes(Components<?, ?> components, BiConsumer<Peer, Mail.Numbered> handler) {
+    this.context = components.context();
+    this.trust = components.trust();
+    this.pause = components.pause();
+    this.undelivered = components.undelivered();
     this.handler = handler;
   }
 
-  void beginStep(boolean isPaused, boolean waitsForDisk, StepClock clock) {
-    this.clock = clock;
-    budget = isPaused ? 0 : waitsForDisk ? Mailbox.BATCH : BATCH_IN_MEMORY;
+  void beginStep(long now) {
+    int batch = context.store().waitsForDisk() ? Mailbox.BATCH : BATCH_IN_MEMORY;
+    budget = now < pause.earliestDelivery() ? 0 : batch;
   }
 
   void add(Peer peer, Session session, Mail.Numbered entry) {
@@ -88,8 +94,15 @@ final class Inboxes {
     return undelivered.canDeliver() && trust.standing().mayConnect();
   }
 
+  @Override
+  public long dueAt(long now) {
+    return hasWork() ? Math.max(now, pause.earliestDelivery()) : NEVER;
+  }
+
   /** Handles entries until none is ready, or the step has done enough. */
-  void work() {
+  @Override
+  public void runDue(long now) {
+    StepClock clock = context.step().clock();
     // The limit counts from here, so that slow tasks leave the entries their share of a step.
     long start = budget > 0 ? clock.elapsed() : 0;
     while (budget > 0 && handleNext()) {

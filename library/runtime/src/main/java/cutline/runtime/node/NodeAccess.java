@@ -5,22 +5,21 @@ import cutline.core.Initiation;
 import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
-import cutline.runtime.BlockedMessage;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.EngineRefusedException;
-import cutline.runtime.MalformedException;
-import cutline.runtime.NodeListener;
-import cutline.runtime.OpenSnapshot;
-import cutline.runtime.PeerStatus;
-import cutline.runtime.ProcessEvent;
 import cutline.runtime.Sender;
-import cutline.runtime.StoreKey;
-import cutline.runtime.TaggedId;
-import cutline.runtime.application.ApplicationInvoker;
 import cutline.runtime.application.UndeliveredMessages;
-import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.listener.BlockedMessage;
+import cutline.runtime.listener.NodeListener;
+import cutline.runtime.listener.OpenSnapshot;
+import cutline.runtime.listener.PeerStatus;
+import cutline.runtime.listener.ProcessEvent;
+import cutline.runtime.listener.TaggedId;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.store.StoreKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,9 +41,6 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   private final Supplier<Components<S, M>> components;
 
-  /** An error that an operation has thrown at the application, which may have caught it. */
-  private @Nullable AssertionError broken;
-
   NodeAccess(Supplier<Components<S, M>> components) {
     this.components = components;
   }
@@ -62,7 +58,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
     try {
       return components.get().initiator().initiate(request, timeout, settle(timeout));
     } catch (AssertionError e) {
-      throw remember(e);
+      throw components.get().invoker().remember(e);
     }
   }
 
@@ -102,7 +98,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
     try {
       components.get().restores().begin(request, snapshot, tag, timeout, settle(timeout));
     } catch (AssertionError e) {
-      throw remember(e);
+      throw components.get().invoker().remember(e);
     }
   }
 
@@ -113,7 +109,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   /** Returns the snapshot that this process has agreed to restore; empty if none is pending. */
   public Optional<SnapshotId> restoring() {
-    return Optional.ofNullable(components.get().peers().restoring());
+    return Optional.ofNullable(components.get().context().status().restoring());
   }
 
   /** Returns how many times the system has been restored. */
@@ -179,7 +175,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
       action.accept(current.undelivered());
       current.invoker().settle();
     } catch (AssertionError e) {
-      throw remember(e);
+      throw components.get().invoker().remember(e);
     }
   }
 
@@ -204,7 +200,10 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   /** Throws an {@link EngineRefusedException} while this process is {@link #restoring}. */
   public void requireNoRestore() {
-    components.get().peers().requireNoRestore();
+    EngineRefusedException refusal = components.get().context().admission().ifRestoring();
+    if (refusal != null) {
+      throw refusal;
+    }
   }
 
   /** Returns the snapshots whose results this process doesn't know yet. */
@@ -274,21 +273,8 @@ public final class NodeAccess<S, M> implements Sender<M> {
       throw new IllegalArgumentException(
           "the timeout must be between zero and one day, not " + timeout);
     }
-    ApplicationInvoker<S, M> invoker = components.get().invoker();
-    invoker.settle();
-    return invoker.now();
-  }
-
-  private AssertionError remember(AssertionError error) {
-    broken = error;
-    return error;
-  }
-
-  /** Prevents the commit after a broken invariant, even if the application has caught the error. */
-  void rethrowBrokenInvariant() {
-    if (broken != null) {
-      throw broken;
-    }
+    components.get().invoker().settle();
+    return components.get().context().step().now();
   }
 
   private Sender<M> sender() {
@@ -301,11 +287,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   @Override
   public void send(String to, M message) {
-    try {
-      sender().send(to, message);
-    } catch (AssertionError e) {
-      throw remember(e);
-    }
+    sender().send(to, message);
   }
 
   @Override

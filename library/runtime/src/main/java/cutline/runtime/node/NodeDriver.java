@@ -1,6 +1,9 @@
 package cutline.runtime.node;
 
-import cutline.runtime.Ticker;
+import static cutline.runtime.time.Timed.NEVER;
+
+import cutline.runtime.time.StepClock;
+import cutline.runtime.time.Ticker;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -103,7 +106,7 @@ public final class NodeDriver implements AutoCloseable {
   /** Uses a timer even if a step is due now, so that other tasks on this thread get their turn. */
   private void planNextTurn() {
     long at = engine.hasMail() ? 0 : engine.nextStep();
-    if (stopped || at == Long.MAX_VALUE || (timer != null && timerAt <= at)) {
+    if (stopped || at == NEVER || (timer != null && timerAt <= at)) {
       return;
     }
     if (timer != null) {

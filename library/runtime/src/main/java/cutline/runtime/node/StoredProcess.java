@@ -3,20 +3,20 @@ package cutline.runtime.node;
 import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
-import cutline.runtime.Store;
-import cutline.runtime.StoreKey;
-import cutline.runtime.StoreKey.PartKey;
-import cutline.runtime.channel.BufferedStore;
-import cutline.runtime.channel.LocalProcess;
-import cutline.runtime.channel.WireMessages;
 import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.process.LocalProcess;
+import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
 import cutline.runtime.saved.SavedPeer;
 import cutline.runtime.saved.SavedProcess;
 import cutline.runtime.saved.SavedResult;
 import cutline.runtime.saved.SavedTopology;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
+import cutline.runtime.store.StoreKey.PartKey;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.ProcessPart;
@@ -282,7 +282,7 @@ public record StoredProcess(
             .clearLastSnapshot()
             .setEpoch(epoch)
             .setEpochAttempt(attempt)
-            .setRestored(WireMessages.id(snapshot))
+            .setRestored(SnapshotIds.encode(snapshot))
             .clearRestoreRequests()
             .addAllRestoreRequests(
                 requests.subList(Math.max(0, requests.size() - MAX_REQUESTS), requests.size()))

@@ -2,9 +2,9 @@ package cutline.runtime.node;
 
 import cutline.runtime.Progress;
 import cutline.runtime.Progress.Activity;
-import cutline.runtime.Store;
 import cutline.runtime.Trigger;
-import cutline.runtime.Untrusted;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.store.Store;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.Executors;

@@ -8,21 +8,24 @@ import cutline.core.Report;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
-import cutline.runtime.DecidedSnapshot;
-import cutline.runtime.Fragments;
-import cutline.runtime.MalformedException;
-import cutline.runtime.ProcessEvent;
 import cutline.runtime.SnapshotLimits;
-import cutline.runtime.Store;
-import cutline.runtime.StoreKey;
-import cutline.runtime.channel.BufferedStore;
-import cutline.runtime.channel.LocalProcess;
-import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.Fragments;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.listener.DecidedSnapshot;
+import cutline.runtime.listener.ProcessEvent;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.process.LocalProcess;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.SnapshotIds;
+import cutline.runtime.process.Status;
 import cutline.runtime.saved.SavedInitiation;
 import cutline.runtime.saved.SavedReport;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
+import cutline.runtime.time.Timed;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.ReportFragment;
@@ -41,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Manages the snapshots that this process initiates: assembles the reports, decides each snapshot
  * once, and tells all members.
  */
-public final class Initiator<S, M> {
+public final class Initiator<S, M> implements Timed {
 
   /**
    * Minimum interval for saving how long undecided snapshots have been running. If this duration
@@ -111,8 +114,9 @@ public final class Initiator<S, M> {
     if (earlier != null) {
       return repeat(request, earlier);
     }
-    if (peers.restoring() != null) {
-      return new Initiation.Busy(PeerSet.inProgress(peers.restoring()));
+    SnapshotId restoring = context.status().restoring();
+    if (restoring != null) {
+      return new Initiation.Busy(Status.inProgress(restoring));
     }
     String reason = snapshots.overloadReason();
     if (reason != null) {
@@ -148,14 +152,14 @@ public final class Initiator<S, M> {
   }
 
   private void save(long now) {
-    saveAt = Long.MAX_VALUE;
+    saveAt = NEVER;
     undecided.forEach((id, snapshot) -> {
       long timeout = snapshot.timeout().toNanos();
       saveAt = Math.min(saveAt, now + Math.max(SAVE_INTERVAL, timeout / 256));
       store.put(
           StoreKey.INITIATION.key(id.toString()),
           SavedInitiation.newBuilder()
-              .setSnapshot(WireMessages.id(id))
+              .setSnapshot(SnapshotIds.encode(id))
               .setRequest(snapshot.request())
               .setTimeoutNanos(timeout)
               .setWaitedNanos(now - snapshot.startedAt())
@@ -180,7 +184,7 @@ public final class Initiator<S, M> {
 
   public void reportArrived(String member, ReportFragment fragment, long now)
       throws MalformedException {
-    SnapshotId id = WireMessages.id(fragment.getSnapshot());
+    SnapshotId id = SnapshotIds.decode(fragment.getSnapshot());
     if (!id.initiator().equals(context.name())) {
       throw new MalformedException("a report on " + id + ", which another process initiated");
     }
@@ -245,8 +249,9 @@ public final class Initiator<S, M> {
     return whole == null ? null : WireMessages.report(context, id, member, whole);
   }
 
-  /** Handles this process's own reports and expired deadlines. Called at the end of each step. */
-  public void expire(long now) {
+  /** Handles this process's own reports and expired deadlines. */
+  @Override
+  public void runDue(long now) {
     try {
       for (ReportFragment fragment : snapshots.takeOwnReports()) {
         reportArrived(context.name(), fragment, now);
@@ -258,7 +263,7 @@ public final class Initiator<S, M> {
     if (disagreement != null && !undecided.isEmpty()) {
       abortAll(disagreement, now);
     }
-    if (nextAction() <= now) {
+    if (dueAt(now) <= now) {
       new LinkedHashMap<>(undecided)
           .forEach((id, snapshot) -> {
             if (snapshot.deadline() <= now) {
@@ -314,8 +319,9 @@ public final class Initiator<S, M> {
     return names.toString();
   }
 
-  public long nextAction() {
-    long next = undecided.isEmpty() ? Long.MAX_VALUE : saveAt;
+  @Override
+  public long dueAt(long now) {
+    long next = undecided.isEmpty() ? NEVER : saveAt;
     for (Undecided<S, M> snapshot : undecided.values()) {
       next = Math.min(next, snapshot.deadline());
     }
@@ -352,7 +358,7 @@ public final class Initiator<S, M> {
     }
     SavedInitiation saved =
         SavedInitiation.newBuilder()
-            .setSnapshot(WireMessages.id(id))
+            .setSnapshot(SnapshotIds.encode(id))
             .setRequest(request)
             .setDecision(wired)
             .setTookNanos(decision.took().toNanos())
@@ -383,7 +389,7 @@ public final class Initiator<S, M> {
           Entry.newBuilder()
               .setDecision(
                   Decision.newBuilder()
-                      .setSnapshot(WireMessages.id(last))
+                      .setSnapshot(SnapshotIds.encode(last))
                       .setStatus(Decision.Status.INCOMPLETE)
                       .setReason(peer.name() + " was offline")
                       .setDecidedUpTo(missed)
@@ -402,7 +408,7 @@ public final class Initiator<S, M> {
           if (saved.hasDecision()) {
             WireMessages.status(saved.getDecision().getStatus());
           }
-          all.put(WireMessages.id(saved.getSnapshot()), saved);
+          all.put(SnapshotIds.decode(saved.getSnapshot()), saved);
         });
     // Finds damage at the start.
     store.scan(StoreKey.REPORT.key(), SavedReport.parser(), (key, saved) -> {});
@@ -453,6 +459,8 @@ public final class Initiator<S, M> {
           !id.initiator().equals(context.name()) || undecided.containsKey(id),
           "an initiator will decide each of its snapshots");
     }
-    check(peers.restoring() == null || undecided.isEmpty(), "a restore aborts running snapshots");
+    check(
+        context.status().restoring() == null || undecided.isEmpty(),
+        "a restore aborts running snapshots");
   }
 }

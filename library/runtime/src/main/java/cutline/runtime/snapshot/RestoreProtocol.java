@@ -5,18 +5,20 @@ import static cutline.runtime.Invariant.check;
 import cutline.core.SnapshotId;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.EngineRefusedException.Kind;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Store;
-import cutline.runtime.StoreKey;
-import cutline.runtime.Untrusted;
-import cutline.runtime.channel.BufferedStore;
 import cutline.runtime.channel.Hellos;
-import cutline.runtime.channel.LocalProcess;
-import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
-import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.process.LocalProcess;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.SnapshotIds;
+import cutline.runtime.process.Status;
 import cutline.runtime.saved.SavedRestore;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
+import cutline.runtime.time.Timed;
 import cutline.runtime.wire.CompleteSnapshot;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Hello;
@@ -84,7 +86,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code docs/internals/protocol.md#restoring-a-snapshot} has the rules on the wire.
  */
-public final class RestoreProtocol implements Hellos.Restores {
+public final class RestoreProtocol implements Hellos.Restores, Timed {
 
   /** Maximum length of an attempt's id, not counting the coordinator's name. */
   private static final int MAX_ID_SUFFIX = 60;
@@ -161,7 +163,7 @@ public final class RestoreProtocol implements Hellos.Restores {
       return;
     }
     SnapshotId snapshot = after == null ? null : after.snapshot();
-    peers.restoring(snapshot);
+    context.status().setRestoring(snapshot);
     snapshots.pin(snapshot);
     if (after == null) {
       store.delete(StoreKey.RESTORE.key());
@@ -171,7 +173,7 @@ public final class RestoreProtocol implements Hellos.Restores {
           SavedRestore.newBuilder()
               .setAttempt(after.id())
               .setEpoch(after.epoch())
-              .setSnapshot(WireMessages.id(after.snapshot()))
+              .setSnapshot(SnapshotIds.encode(after.snapshot()))
               .setCoordinator(after.coordinator())
               .build());
     }
@@ -210,11 +212,12 @@ public final class RestoreProtocol implements Hellos.Restores {
   }
 
   public void load() throws Store.StoreException {
+    context.status().setRestoring(null);
     store.read(
         StoreKey.RESTORE.key(),
         SavedRestore.parser(),
         (key, saved) -> {
-          SnapshotId snapshot = WireMessages.id(saved.getSnapshot());
+          SnapshotId snapshot = SnapshotIds.decode(saved.getSnapshot());
           Attempt found =
               new Attempt(saved.getAttempt(), saved.getEpoch(), snapshot, saved.getCoordinator());
           become(new State.Prepared(found));
@@ -273,7 +276,7 @@ public final class RestoreProtocol implements Hellos.Restores {
               || (state instanceof State.Decided decided && decided.request().equals(request)))) {
         return;
       }
-      throw new EngineRefusedException(Kind.BUSY, PeerSet.inProgress(running.snapshot()));
+      throw new EngineRefusedException(Kind.BUSY, Status.inProgress(running.snapshot()));
     }
     String disagreement = peers.disagreement();
     if (disagreement != null) {
@@ -361,7 +364,7 @@ public final class RestoreProtocol implements Hellos.Restores {
             RestorePrepare.newBuilder()
                 .setAttempt(attempt.id())
                 .setEpoch(attempt.epoch())
-                .setSnapshot(WireMessages.id(attempt.snapshot()))
+                .setSnapshot(SnapshotIds.encode(attempt.snapshot()))
                 .setTag(snapshots.tag(attempt.snapshot())));
   }
 
@@ -378,14 +381,15 @@ public final class RestoreProtocol implements Hellos.Restores {
     context.afterCommit(() -> context.listener().restoreEnded(request, failure));
   }
 
-  public long deadline() {
+  @Override
+  public long dueAt(long now) {
     long next =
         switch (state) {
           case State.Wanted wanted -> wanted.deadline();
           case State.Coordinating mine -> mine.deadline();
-          case State.Idle unused -> Long.MAX_VALUE;
-          case State.Prepared unused -> Long.MAX_VALUE;
-          case State.Decided unused -> Long.MAX_VALUE;
+          case State.Idle unused -> NEVER;
+          case State.Prepared unused -> NEVER;
+          case State.Decided unused -> NEVER;
         };
     return successes.isEmpty() ? next : Math.min(next, Collections.min(successes.values()));
   }
@@ -394,9 +398,10 @@ public final class RestoreProtocol implements Hellos.Restores {
    * Reports successful restores, starts a planned restore once its snapshot has been decided, and
    * handles expired deadlines.
    */
-  public void at(long now) {
+  @Override
+  public void runDue(long now) {
     if (!successes.isEmpty()) {
-      boolean allHaveFollowed = peers.list().stream().allMatch(Peer::isConnected);
+      boolean allHaveFollowed = peers.areAllConnected();
       successes
           .entrySet()
           .removeIf(success -> {
@@ -440,7 +445,7 @@ public final class RestoreProtocol implements Hellos.Restores {
 
   public void prepareArrived(Peer peer, RestorePrepare prepare, long now)
       throws MalformedException {
-    SnapshotId snapshot = WireMessages.id(prepare.getSnapshot());
+    SnapshotId snapshot = SnapshotIds.decode(prepare.getSnapshot());
     // This check also limits the length of the id, because the id must fit into the frame of this
     // process's vote.
     if (!isAttemptOf(peer.name(), prepare.getAttempt())) {
@@ -460,7 +465,7 @@ public final class RestoreProtocol implements Hellos.Restores {
       context.afterCommit(() -> context.listener().restoring(peer.name(), snapshot));
       initiator.abortAll(snapshot, now);
       if (before instanceof State.Wanted wanted) {
-        ended(wanted.request(), PeerSet.inProgress(snapshot));
+        ended(wanted.request(), Status.inProgress(snapshot));
       }
     }
     peer.signal(voteOn(prepare.getAttempt(), reason == null ? "" : Untrusted.line(reason)));
@@ -525,14 +530,14 @@ public final class RestoreProtocol implements Hellos.Restores {
     if (state instanceof State.Prepared(Attempt attempt)
         && hello.getEpoch() == attempt.epoch()
         && hello.getEpochAttempt().equals(attempt.id())) {
-      become(new State.Decided(attempt, "", Long.MAX_VALUE));
+      become(new State.Decided(attempt, "", NEVER));
     }
   }
 
   public void checkInvariants() {
     Attempt attempt = attempt(state);
     check(
-        Objects.equals(peers.restoring(), attempt == null ? null : attempt.snapshot()),
+        Objects.equals(context.status().restoring(), attempt == null ? null : attempt.snapshot()),
         "new work is refused exactly while a restore is undecided");
     if (attempt != null) {
       checkCanRestore(attempt);

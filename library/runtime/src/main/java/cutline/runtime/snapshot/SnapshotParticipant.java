@@ -11,23 +11,25 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.ArrivedMessage;
-import cutline.runtime.Fragments;
-import cutline.runtime.MalformedException;
-import cutline.runtime.ProcessEvent;
 import cutline.runtime.SnapshotLimits;
-import cutline.runtime.Store;
-import cutline.runtime.TaggedId;
-import cutline.runtime.Warning;
 import cutline.runtime.application.ApplicationInvoker;
 import cutline.runtime.application.CommittedEventReporter;
 import cutline.runtime.application.UndeliveredMessages;
-import cutline.runtime.channel.LocalProcess;
-import cutline.runtime.channel.NodeContext;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.Fragments;
+import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
+import cutline.runtime.listener.ProcessEvent;
+import cutline.runtime.listener.TaggedId;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.process.LocalProcess;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.SnapshotIds;
+import cutline.runtime.store.Store;
+import cutline.runtime.time.Timed;
 import cutline.runtime.wire.CompleteSnapshot;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
@@ -48,8 +50,12 @@ import org.jspecify.annotations.Nullable;
  * Carries out the effects of the {@link SnapshotMachine}: records states and messages, and sends
  * markers and reports. The methods are in the order of a snapshot: arrivals, effects, the decision,
  * and then queries and storage.
+ *
+ * <p>The algorithm stands between the channels and the application: it sees each message before the
+ * application does, and counts each one that the application sends. So this class creates the
+ * machine, and then the application's side on top of it.
  */
-public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M>> {
+public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M>>, Timed {
 
   /**
    * If the unacknowledged reports to an initiator take up more than this many bytes, this process
@@ -76,16 +82,14 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   /** When to give up on each unfinished snapshot that another process initiated, earliest first. */
   private final SequencedMap<SnapshotId, Long> givesUpAt = new LinkedHashMap<>();
 
-  private long checkReadingsAt = Long.MIN_VALUE;
+  private long checkReadingsAt = AT_ONCE;
 
   public SnapshotParticipant(
       NodeContext<S, M> context,
       LocalProcess local,
       PeerSet peers,
       CommittedEventReporter<S, M> events,
-      KeyedState keyed,
-      ApplicationInvoker<S, M> invoker,
-      UndeliveredMessages<M> undelivered)
+      KeyedState keyed)
       throws Store.StoreException {
     this.context = context;
     this.limits = context.config().snapshots();
@@ -102,9 +106,17 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             context.config().limits(),
             context.listener().effects(this),
             saved.load(local.lastSnapshot()));
-    this.invoker = invoker;
+    this.invoker = new ApplicationInvoker<>(context, peers, machine, events, keyed);
     this.recorder = new PartRecorder<>(context, local.membership().added());
-    this.undelivered = undelivered;
+    this.undelivered = new UndeliveredMessages<>(context, invoker, events);
+  }
+
+  public ApplicationInvoker<S, M> invoker() {
+    return invoker;
+  }
+
+  public UndeliveredMessages<M> undelivered() {
+    return undelivered;
   }
 
   public SnapshotMachine<ArrivedMessage<M>> machine() {
@@ -294,7 +306,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   }
 
   public void decisionArrived(Peer peer, Decision decision) throws MalformedException {
-    SnapshotId id = WireMessages.id(decision.getSnapshot());
+    SnapshotId id = SnapshotIds.decode(decision.getSnapshot());
     if (!id.initiator().equals(peer.name())) {
       throw new MalformedException("a decision on " + id + ", which another process initiated");
     }
@@ -323,7 +335,10 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     return recorder.ids().stream()
         .filter(id -> id.initiator().equals(context.name()) && isComplete(id))
         .map(id ->
-            CompleteSnapshot.newBuilder().setSnapshot(WireMessages.id(id)).setTag(tag(id)).build())
+            CompleteSnapshot.newBuilder()
+                .setSnapshot(SnapshotIds.encode(id))
+                .setTag(tag(id))
+                .build())
         .toList();
   }
 
@@ -342,28 +357,31 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   /** The snapshot is COMPLETE if its initiator has listed it in {@code results}. */
   private void decideFromList(SnapshotId id, List<CompleteSnapshot> results) {
     results.stream()
-        .filter(result -> result.getSnapshot().equals(WireMessages.id(id)))
+        .filter(result -> result.getSnapshot().equals(SnapshotIds.encode(id)))
         .forEach(result -> markComplete(id, result.getTag()));
     forget(id);
   }
 
   private void expectDecision(SnapshotId id) {
     if (!id.initiator().equals(context.name())) {
-      givesUpAt.put(id, invoker.now() + context.totalTimeout(NodeContext.MAX_TIMEOUT).toNanos());
+      givesUpAt.put(
+          id, context.step().now() + context.totalTimeout(NodeContext.MAX_TIMEOUT).toNanos());
     }
   }
 
-  public long nextAction() {
-    return givesUpAt.isEmpty() ? Long.MAX_VALUE : givesUpAt.firstEntry().getValue();
+  @Override
+  public long dueAt(long now) {
+    return givesUpAt.isEmpty() ? NEVER : givesUpAt.firstEntry().getValue();
   }
 
   /** Gives up on unfinished parts if their initiators can no longer be waiting for them. */
-  public void expire(long now) {
+  @Override
+  public void runDue(long now) {
     if (now >= checkReadingsAt) {
       checkReadingsAt = now + READING_CHECK_INTERVAL;
       keyed.closeIdleReadings();
     }
-    while (nextAction() <= now) {
+    while (dueAt(now) <= now) {
       SnapshotId id = givesUpAt.pollFirstEntry().getKey();
       RecordingState recording = machine.recording(id);
       if (recording != null && !recording.failed()) {

@@ -9,6 +9,7 @@ import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.process.BufferedStore;
 import cutline.runtime.wire.Entry;
 import java.util.ArrayList;
 import java.util.List;

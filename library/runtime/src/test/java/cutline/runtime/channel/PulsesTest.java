@@ -3,8 +3,8 @@ package cutline.runtime.channel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import cutline.runtime.Connection;
-import cutline.runtime.MalformedException;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.network.Connection;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import cutline.runtime.MalformedException;
+import cutline.runtime.encoding.MalformedException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

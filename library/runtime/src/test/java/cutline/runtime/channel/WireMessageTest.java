@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
-import cutline.runtime.MalformedException;
+import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import java.util.Arrays;

@@ -2,8 +2,8 @@ package cutline.runtime.contract;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import cutline.runtime.Store;
-import cutline.runtime.Store.StoreException;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.Store.StoreException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -3,9 +3,9 @@ package cutline.runtime.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import cutline.runtime.Connection;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Transport;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.Transport;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

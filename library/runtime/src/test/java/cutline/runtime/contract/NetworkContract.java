@@ -1,8 +1,8 @@
 package cutline.runtime.contract;
 
 import cutline.core.ChannelOrder;
-import cutline.runtime.Network;
-import cutline.runtime.Transport;
+import cutline.runtime.network.Network;
+import cutline.runtime.network.Transport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

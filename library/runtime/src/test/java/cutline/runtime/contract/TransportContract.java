@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.core.ChannelOrder;
-import cutline.runtime.Connection;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Transport;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.Transport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.core.SnapshotId;
-import cutline.runtime.Store.StoreException;
-import cutline.runtime.channel.BufferedStore;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.store.Store.StoreException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package cutline.runtime.keyed;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
 import java.util.function.BiConsumer;
 
 /** A store whose commit fails on request, and which counts what is asked of it. */

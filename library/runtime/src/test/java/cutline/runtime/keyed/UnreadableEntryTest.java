@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.junit.jupiter.api.Named.named;
 
-import cutline.runtime.CallGuard;
-import cutline.runtime.MalformedException;
-import cutline.runtime.MessageCodec;
-import cutline.runtime.Store;
-import cutline.runtime.channel.BufferedStore;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.process.BufferedStore;
+import cutline.runtime.process.CallGuard;
+import cutline.runtime.store.Store;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;

@@ -8,12 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
 import com.google.protobuf.ByteString;
-import cutline.runtime.Connection;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Transport;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.ReadThrottle;
 import cutline.runtime.channel.Session;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.Transport;
+import cutline.runtime.time.StepClock;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import java.util.ArrayList;

@@ -8,14 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
-import cutline.runtime.BlockedMessage;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.ProcessEvent;
-import cutline.runtime.ProcessObserver;
+import cutline.runtime.listener.BlockedMessage;
+import cutline.runtime.listener.ProcessEvent;
+import cutline.runtime.listener.ProcessObserver;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
+import cutline.runtime.time.StepClock;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Frame;
 import java.time.Duration;
@@ -133,7 +134,7 @@ class BlockedChannelTest {
     assertThat(delivered).hasSize(16);
     assertThat(later.engine.nextStep()).isOne();
 
-    PlayedPeer again = PlayedPeer.dialled(later, "C");
+    PlayedPeer again = PlayedPeer.dialed(later, "C");
     again.arrive(again.hello());
     again.says(messages(1, 2));
     assertThat(delivered).hasSize(LIMIT + 2).containsSequence("C", "B", "C", "B");

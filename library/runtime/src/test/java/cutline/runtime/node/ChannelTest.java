@@ -16,7 +16,7 @@ import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.channel.Link;
 import cutline.runtime.channel.SequenceSet;
-import cutline.runtime.channel.WireMessages;
+import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.KeyedRequest;
@@ -198,7 +198,7 @@ class ChannelTest {
   }
 
   private static KeyedRequest.Builder keyedRequest() {
-    return KeyedRequest.newBuilder().setSnapshot(WireMessages.id(SnapshotId.parse("B.1.1")));
+    return KeyedRequest.newBuilder().setSnapshot(SnapshotIds.encode(SnapshotId.parse("B.1.1")));
   }
 
   private void assertEndsTheConnection(Frame second, String why) {

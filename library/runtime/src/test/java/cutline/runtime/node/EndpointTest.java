@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.WireFormat;
-import cutline.runtime.Connection;
-import cutline.runtime.HaltCause;
-import cutline.runtime.Identity;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Transport;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Session;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.listener.HaltCause;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.Identity;
+import cutline.runtime.network.Transport;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
@@ -232,7 +232,7 @@ class EndpointTest implements ControlConnection.Handler {
   }
 
   @Test
-  void aDialledProcessMustSayHelloFirst() {
+  void aDialedProcessMustSayHelloFirst() {
     Session session = new Session(new Answers(), new Mailbox(), "C", false);
     for (Frame frame : List.of(PlayedPeer.coins(1, 1, 5), PlayedPeer.acknowledgement(1))) {
       assertThatThrownBy(() -> session.received(frame.toByteArray()))

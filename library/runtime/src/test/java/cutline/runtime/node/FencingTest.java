@@ -6,9 +6,9 @@ import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.DialFailure;
-import cutline.runtime.Warning;
 import cutline.runtime.channel.Link;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.network.DialFailure;
 import cutline.runtime.wire.Refusal.Code;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

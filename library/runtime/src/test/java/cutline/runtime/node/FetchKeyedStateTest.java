@@ -9,7 +9,7 @@ import cutline.core.SnapshotId;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.SnapshotLimits;
-import cutline.runtime.channel.WireMessages;
+import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.KeyedEntries;
@@ -37,7 +37,10 @@ class FetchKeyedStateTest extends RestoreScene {
   }
 
   private static KeyedRequest.Builder request(SnapshotId id, String after, int more) {
-    return KeyedRequest.newBuilder().setSnapshot(WireMessages.id(id)).setAfter(after).setMore(more);
+    return KeyedRequest.newBuilder()
+        .setSnapshot(SnapshotIds.encode(id))
+        .setAfter(after)
+        .setMore(more);
   }
 
   private static Frame asks(SnapshotId id, String after, int more) {

@@ -1,8 +1,8 @@
 package cutline.runtime.node;
 
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
 import java.util.function.BiConsumer;
 
 /**

@@ -4,7 +4,7 @@ import static cutline.runtime.node.Rollout.OLD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.SnapshotId;
-import cutline.runtime.Store;
+import cutline.runtime.store.Store;
 import org.junit.jupiter.api.Test;
 
 /** Growth lets no wrong store in, and loses no process. The founders are B, D and F. */

@@ -4,8 +4,8 @@ import static cutline.runtime.node.Rollout.OLD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.SnapshotId;
-import cutline.runtime.Store;
-import cutline.runtime.Warning;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.store.Store;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,8 +3,8 @@ package cutline.runtime.node;
 import static cutline.runtime.node.Rollout.OLD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.Store;
-import cutline.runtime.Warning;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.store.Store;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -6,8 +6,8 @@ import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.Warning;
 import cutline.runtime.channel.Link;
+import cutline.runtime.listener.Warning;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.KnownStart;
@@ -69,7 +69,7 @@ class HandshakeTest extends HandshakeFixture {
   }
 
   @Test
-  void aPeerThatShouldBeDialledIsRefused() {
+  void aPeerThatShouldBeDialedIsRefused() {
     PlayedPeer c = PlayedPeer.dials(b, "C");
     c.says(c.hello());
     assertRefused(c, Code.WRONG_IDENTITY, "B connects to C, not the other way around");
@@ -119,7 +119,7 @@ class HandshakeTest extends HandshakeFixture {
   }
 
   @Test
-  void theDiallerSaysHelloOnce() {
+  void theDialerSaysHelloOnce() {
     PlayedPeer c = PlayedPeer.connected(b, "C");
     assertThat(c.heard())
         .extracting(Frame::getKindCase)

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.TaggedId;
+import cutline.runtime.listener.TaggedId;
 import cutline.runtime.wire.Refusal;
 import java.lang.reflect.Field;
 import java.time.Duration;

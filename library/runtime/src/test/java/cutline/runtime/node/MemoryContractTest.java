@@ -1,9 +1,9 @@
 package cutline.runtime.node;
 
 import cutline.core.ChannelOrder;
-import cutline.runtime.Transport;
 import cutline.runtime.contract.TransportContract;
 import cutline.runtime.memory.MemoryNetwork;
+import cutline.runtime.network.Transport;
 
 class MemoryContractTest extends TransportContract {
 

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import cutline.runtime.Connection;
-import cutline.runtime.DialFailure;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Transport;
+import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.memory.MemoryNetwork;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Transport;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -134,7 +134,7 @@ class MemoryNetworkTest {
   }
 
   @Test
-  void diallingFailsWithoutAListener() {
+  void dialingFailsWithoutAListener() {
     Dial dial = new Dial();
     network.transport("A").dial("C", dial);
     assertThat(dial.failures).containsExactly("no process is listening as C");
@@ -292,7 +292,7 @@ class MemoryNetworkTest {
   }
 
   @Test
-  void aProcessThatHasLeftCannotBeDialled() {
+  void aProcessThatHasLeftCannotBeDialed() {
     End a = dial("A");
     network.leave("B");
     assertThat(a.told).containsExactly("closed");

@@ -9,15 +9,15 @@ import cutline.core.Topology;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.ProcessObserver;
 import cutline.runtime.SnapshotLimits;
-import cutline.runtime.Store;
-import cutline.runtime.Transport;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Outboxes;
 import cutline.runtime.channel.Peer;
+import cutline.runtime.listener.ProcessObserver;
+import cutline.runtime.network.Transport;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
+import cutline.runtime.store.Store;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -177,7 +177,7 @@ final class NodeUnderTest {
     return Objects.requireNonNull(dials.remove(peer), () -> "no attempt to reach " + peer);
   }
 
-  boolean isDialling(String peer) {
+  boolean isDialing(String peer) {
     return dials.containsKey(peer);
   }
 

@@ -6,11 +6,11 @@ import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.PeerStatus;
-import cutline.runtime.Warning;
 import cutline.runtime.channel.Link;
 import cutline.runtime.channel.LogDigest;
 import cutline.runtime.channel.SequenceSet;
+import cutline.runtime.listener.PeerStatus;
+import cutline.runtime.listener.Warning;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
@@ -61,7 +61,7 @@ class OutdatedStateTest extends HandshakeFixture {
       assertThat(b.pay("C", 5).orElseThrow())
           .startsWith("this process was started without its latest state: ");
       b.step().after(Link.MAX_REDIAL_DELAY);
-      assertThat(b.isDialling("C")).isFalse();
+      assertThat(b.isDialing("C")).isFalse();
       assertThat(b.access().peers()).noneMatch(PeerStatus::isConnected);
       agreed(greetingOfA());
       c = PlayedPeer.connected(b, "C");

@@ -2,10 +2,10 @@ package cutline.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.Batch;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.NodeListener;
-import cutline.runtime.Store;
+import cutline.runtime.listener.NodeListener;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

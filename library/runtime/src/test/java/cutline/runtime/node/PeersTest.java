@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.core.SnapshotId;
-import cutline.runtime.OpenSnapshot;
-import cutline.runtime.PeerStatus;
 import cutline.runtime.Sender;
+import cutline.runtime.listener.OpenSnapshot;
+import cutline.runtime.listener.PeerStatus;
 import cutline.runtime.node.Purse.Coins;
 import java.time.Duration;
 import java.util.List;

@@ -2,13 +2,14 @@ package cutline.runtime.node;
 
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
-import cutline.runtime.Connection;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Transport;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.Transport;
 import cutline.runtime.node.Purse.Coins;
+import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
@@ -51,20 +52,20 @@ final class PlayedPeer implements Connection {
   }
 
   /** Returns a peer that the engine has dialed. The engine notices in its next step. */
-  static PlayedPeer dialled(NodeUnderTest under, String name) {
+  static PlayedPeer dialed(NodeUnderTest under, String name) {
     return new PlayedPeer(under, name, false);
   }
 
   /** Returns a peer that the engine has dialed, and that hasn't sent anything yet. */
   static PlayedPeer accepts(NodeUnderTest under, String name) {
-    PlayedPeer peer = dialled(under, name);
+    PlayedPeer peer = dialed(under, name);
     under.step();
     return peer;
   }
 
   /** Connects a peer to the engine for the first time, and completes the handshake. */
   static PlayedPeer connected(NodeUnderTest under, String name) {
-    if (under.isDialling(name) && under.name.compareTo(name) < 0) {
+    if (under.isDialing(name) && under.name.compareTo(name) < 0) {
       PlayedPeer peer = accepts(under, name);
       return peer.says(peer.hello());
     }
@@ -144,7 +145,7 @@ final class PlayedPeer implements Connection {
             .setNumber(number)
             .setMarker(
                 Marker.newBuilder()
-                    .setSnapshot(WireMessages.id(id))
+                    .setSnapshot(SnapshotIds.encode(id))
                     .setMessagesBefore(messagesBefore)));
   }
 
@@ -155,7 +156,7 @@ final class PlayedPeer implements Connection {
             .setDecision(
                 Decision.newBuilder()
                     .setTag(TAG)
-                    .setSnapshot(WireMessages.id(id))
+                    .setSnapshot(SnapshotIds.encode(id))
                     .setStatus(Decision.Status.COMPLETE)));
   }
 
@@ -168,7 +169,7 @@ final class PlayedPeer implements Connection {
                     .setTag(TAG)
                     .setAttempt(attempt)
                     .setEpoch(epoch)
-                    .setSnapshot(WireMessages.id(id))));
+                    .setSnapshot(SnapshotIds.encode(id))));
   }
 
   /**
@@ -199,7 +200,7 @@ final class PlayedPeer implements Connection {
             .setNumber(number)
             .setReport(
                 ReportFragment.newBuilder()
-                    .setSnapshot(WireMessages.id(id))
+                    .setSnapshot(SnapshotIds.encode(id))
                     .setFragment(fragment)
                     .setFragments(fragments)
                     .setData(ByteString.copyFrom(data))));

@@ -1,7 +1,7 @@
 package cutline.runtime.node;
 
-import cutline.runtime.MalformedException;
-import cutline.runtime.MessageCodec;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import java.nio.BufferUnderflowException;

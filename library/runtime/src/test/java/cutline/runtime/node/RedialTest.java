@@ -3,8 +3,8 @@ package cutline.runtime.node;
 import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.DialFailure;
 import cutline.runtime.channel.Link;
+import cutline.runtime.network.DialFailure;
 import cutline.runtime.wire.Refusal.Code;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ class RedialTest extends HandshakeFixture {
     assertThat(c.isClosed()).isTrue();
     assertThat(b.told.warnings).isEmpty();
     b.step().after(Link.MIN_REDIAL_DELAY);
-    assertThat(b.isDialling("C")).isTrue();
+    assertThat(b.isDialing("C")).isTrue();
     assertAccepted(PlayedPeer.connected(b, "C"));
   }
 
@@ -31,9 +31,9 @@ class RedialTest extends HandshakeFixture {
       b.step();
       assertThat(b.engine.nextStep()).isEqualTo(b.now + wait);
       b.after(wait - 1);
-      assertThat(b.isDialling("C")).isFalse();
+      assertThat(b.isDialing("C")).isFalse();
       b.after(1);
-      assertThat(b.isDialling("C")).isTrue();
+      assertThat(b.isDialing("C")).isTrue();
       wait = Math.min(2 * wait, Link.MAX_REDIAL_DELAY);
     }
     assertThat(b.told.warnings).containsExactly("B cannot reach C: connection refused");
@@ -70,7 +70,7 @@ class RedialTest extends HandshakeFixture {
     b.after(1);
     assertThat(c.isClosed()).isTrue();
     b.step().after(Link.MAX_REDIAL_DELAY);
-    assertThat(b.isDialling("C")).isTrue();
+    assertThat(b.isDialing("C")).isTrue();
   }
 
   @Test
@@ -82,27 +82,27 @@ class RedialTest extends HandshakeFixture {
 
   @Test
   void onlyOneOfTwoDials() {
-    assertThat(b.isDialling("A")).isFalse();
+    assertThat(b.isDialing("A")).isFalse();
     PlayedPeer.connected(b, "A").close();
     b.step().after(Duration.ofSeconds(1));
-    assertThat(b.isDialling("A")).isFalse();
-    assertThat(b.isDialling("C")).isTrue();
+    assertThat(b.isDialing("A")).isFalse();
+    assertThat(b.isDialing("C")).isTrue();
   }
 
   @Test
   void aQuestionFromAPeerThatWasDownEndsTheDelay() {
     b.takeDial("C").failed(DialFailure.absent("connection refused"));
     b.step();
-    assertThat(b.isDialling("C")).isFalse();
+    assertThat(b.isDialing("C")).isFalse();
     PlayedPeer c = PlayedPeer.dials(b, "C");
     c.says(PlayedPeer.hello(c.greeting().setQuestion(true)));
-    assertThat(b.isDialling("C")).isTrue();
+    assertThat(b.isDialing("C")).isTrue();
   }
 
   @Test
   void aConnectionThatEndsWithoutAHelloIsRetried() {
     PlayedPeer.accepts(b, "C").close();
     b.step().after(Link.MIN_REDIAL_DELAY);
-    assertThat(b.isDialling("C")).isTrue();
+    assertThat(b.isDialing("C")).isTrue();
   }
 }

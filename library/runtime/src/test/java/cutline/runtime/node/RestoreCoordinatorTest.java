@@ -13,14 +13,14 @@ import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.ProcessEvent;
 import cutline.runtime.Sender;
-import cutline.runtime.TaggedId;
 import cutline.runtime.channel.Link;
-import cutline.runtime.channel.WireMessages;
+import cutline.runtime.listener.ProcessEvent;
+import cutline.runtime.listener.TaggedId;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import cutline.runtime.node.Told.RestoreEnd;
+import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.wire.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ class RestoreCoordinatorTest extends RestoreScene {
     assertThat(b.entries().getLast().getRestorePrepare().getAttempt()).isEqualTo(ATTEMPT);
     assertThat(b.entries().getLast().getRestorePrepare().getEpoch()).isOne();
     assertThat(b.entries().getLast().getRestorePrepare().getSnapshot())
-        .isEqualTo(WireMessages.id(FIRST));
+        .isEqualTo(SnapshotIds.encode(FIRST));
     assertThat(c.entries().getLast().hasRestorePrepare()).isTrue();
     b.says(vote(3, ATTEMPT, ""));
     assertThat(a.access().epoch()).isZero();
@@ -184,7 +184,7 @@ class RestoreCoordinatorTest extends RestoreScene {
     b.says(decision(4, ofB));
     assertThat(a.access().restoring()).contains(ofB);
     assertThat(c.entries().getLast().getRestorePrepare().getSnapshot())
-        .isEqualTo(WireMessages.id(ofB));
+        .isEqualTo(SnapshotIds.encode(ofB));
   }
 
   private SnapshotId planRestore() {

@@ -8,8 +8,8 @@ import static cutline.runtime.node.PlayedPeer.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.SnapshotId;
-import cutline.runtime.TaggedId;
-import cutline.runtime.channel.WireMessages;
+import cutline.runtime.listener.TaggedId;
+import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.wire.CompleteSnapshot;
 import java.time.Duration;
 import java.util.List;
@@ -94,7 +94,7 @@ class RestoreKeyedStateTest extends RestoreScene {
 
     b = PlayedPeer.accepts(node.step().soon(), "B");
     CompleteSnapshot result =
-        CompleteSnapshot.newBuilder().setSnapshot(WireMessages.id(complete)).setTag(7).build();
+        CompleteSnapshot.newBuilder().setSnapshot(SnapshotIds.encode(complete)).setTag(7).build();
     b.says(hello(b.greeting().setEpoch(1).setEpochAttempt(ATTEMPT).addComplete(result)));
 
     assertThat(node.access().restorable()).hasSize(3).contains(new TaggedId(7, complete));

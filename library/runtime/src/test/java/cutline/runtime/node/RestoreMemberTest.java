@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
-import cutline.runtime.PeerStatus;
-import cutline.runtime.TaggedId;
 import cutline.runtime.channel.Link;
+import cutline.runtime.listener.PeerStatus;
+import cutline.runtime.listener.TaggedId;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.RestoreVote;
 import org.junit.jupiter.api.Test;

@@ -12,13 +12,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
-import cutline.runtime.Batch;
-import cutline.runtime.DialFailure;
-import cutline.runtime.ProcessEvent;
-import cutline.runtime.TaggedId;
-import cutline.runtime.Transport;
 import cutline.runtime.channel.Link;
-import cutline.runtime.channel.WireMessages;
+import cutline.runtime.listener.ProcessEvent;
+import cutline.runtime.listener.TaggedId;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Transport;
+import cutline.runtime.process.SnapshotIds;
+import cutline.runtime.store.Batch;
 import cutline.runtime.wire.CompleteSnapshot;
 import cutline.runtime.wire.Refusal;
 import java.nio.charset.StandardCharsets;
@@ -102,14 +102,14 @@ class RestoredEpochTest extends RestoreScene {
     b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
     b.says(helloOf(b, 1, OF_B));
     assertThat(a.access().epoch()).isOne();
-    assertThat(a.isDialling("C")).isFalse();
+    assertThat(a.isDialing("C")).isFalse();
     pending.failed(DialFailure.of("nobody there"));
     a.step().after(Link.MIN_REDIAL_DELAY);
-    assertThat(a.isDialling("C")).isTrue();
+    assertThat(a.isDialing("C")).isTrue();
   }
 
   private void handleOneByOne() {
-    a.engine.mailbox().drain().forEach(event -> a.engine.step(a.now, List.of(event)));
+    a.engine.mailbox().drain().forEach(event -> Steps.take(a.engine, a.now, List.of(event)));
     a.step();
   }
 
@@ -291,7 +291,7 @@ class RestoredEpochTest extends RestoreScene {
 
   private static CompleteSnapshot complete(SnapshotId id) {
     return CompleteSnapshot.newBuilder()
-        .setSnapshot(WireMessages.id(id))
+        .setSnapshot(SnapshotIds.encode(id))
         .setTag(PlayedPeer.TAG)
         .build();
   }

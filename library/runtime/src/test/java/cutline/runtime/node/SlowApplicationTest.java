@@ -4,6 +4,7 @@ import static cutline.runtime.node.PlayedPeer.coins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.runtime.channel.Link;
+import cutline.runtime.time.StepClock;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 

@@ -12,13 +12,13 @@ import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
-import cutline.runtime.Fragments;
-import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.Untrusted;
 import cutline.runtime.channel.Outbox;
-import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.Fragments;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.node.Purse.Coins;
+import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Report;
@@ -174,7 +174,7 @@ class SnapshotMemberTest extends SnapshotScene {
         PlayedPeer.entry(
             Entry.newBuilder()
                 .setNumber(1)
-                .setDecision(Decision.newBuilder().setSnapshot(WireMessages.id(OF_B)))));
+                .setDecision(Decision.newBuilder().setSnapshot(SnapshotIds.encode(OF_B)))));
     assertThat(b.isClosed()).isTrue();
     assertThat(a.told.warnings.getFirst()).endsWith("entry 1: a decision with an unknown status");
   }

@@ -8,9 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.ProcessEvent;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Peer;
+import cutline.runtime.listener.ProcessEvent;
+import cutline.runtime.time.StepClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,11 +159,11 @@ class StepOrderTest {
     PlayedPeer b = PlayedPeer.accepts(a, "B");
     assertThat(b.helloHeard()).isPresent();
     NodeUnderTest under = new NodeUnderTest(NodeUnderTest.config("B", 1), new FragileStore());
-    PlayedPeer dialler = PlayedPeer.dials(under, "A");
-    under.store.onCommit(() -> order.add("commit, said " + dialler.heard().size()));
-    dialler.says(dialler.hello());
+    PlayedPeer dialer = PlayedPeer.dials(under, "A");
+    under.store.onCommit(() -> order.add("commit, said " + dialer.heard().size()));
+    dialer.says(dialer.hello());
     assertThat(order).containsExactly("commit, said 0");
-    assertThat(dialler.helloHeard()).isPresent();
+    assertThat(dialer.helloHeard()).isPresent();
   }
 
   @Test
@@ -215,7 +216,7 @@ class StepOrderTest {
     assertThat(order).isEmpty();
     assertThat(a.store.commits()).isEqualTo(commits);
     assertThat(b.heard()).hasSize(said);
-    assertThat(a.isDialling("B")).isFalse();
+    assertThat(a.isDialing("B")).isFalse();
     assertThat(a.told.halts).hasSize(1);
   }
 

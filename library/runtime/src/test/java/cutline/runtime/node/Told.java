@@ -2,11 +2,11 @@ package cutline.runtime.node;
 
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
-import cutline.runtime.DecidedSnapshot;
-import cutline.runtime.HaltCause;
-import cutline.runtime.NodeListener;
-import cutline.runtime.ProcessObserver;
-import cutline.runtime.Warning;
+import cutline.runtime.listener.DecidedSnapshot;
+import cutline.runtime.listener.HaltCause;
+import cutline.runtime.listener.NodeListener;
+import cutline.runtime.listener.ProcessObserver;
+import cutline.runtime.listener.Warning;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import java.util.ArrayList;

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
-import cutline.runtime.Batch;
-import cutline.runtime.DialFailure;
-import cutline.runtime.StoreKey;
 import cutline.runtime.channel.Link;
 import cutline.runtime.channel.Trust;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.StoreKey;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
@@ -377,7 +377,7 @@ class VouchingTest {
     vouches("C");
     PlayedPeer.accepts(b, "B").says(refusal(Code.WRONG_IDENTITY, "B is not a peer of B"));
     assertThat(soon().request()).isEqualTo("waiting");
-    assertThat(b.isDialling("C")).isFalse();
+    assertThat(b.isDialing("C")).isFalse();
     isDown("B");
     assertThat(b.request()).isEqualTo("confirmed");
   }

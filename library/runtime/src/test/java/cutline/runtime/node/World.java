@@ -8,24 +8,24 @@ import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.Topology;
-import cutline.runtime.DialFailure;
 import cutline.runtime.EngineRefusedException;
-import cutline.runtime.MalformedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Sender;
-import cutline.runtime.Store;
-import cutline.runtime.Transport;
-import cutline.runtime.Untrusted;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.Session;
-import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.memory.MemoryNetwork;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Transport;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
+import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.saved.SavedProcess;
+import cutline.runtime.store.Store;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -136,7 +136,7 @@ final class World {
     Optional<SnapshotId> restoring() {
       CompletableFuture<Optional<SnapshotId>> answer = engine().call(NodeAccess::restoring);
       collect(this);
-      engine().step(now, List.of(pending.removeLast()));
+      Steps.take(engine(), now, List.of(pending.removeLast()));
       assertThat(answer).isDone();
       return answer.join();
     }
@@ -409,10 +409,10 @@ final class World {
       if (host.epoch() != host.epoch) {
         // The process has restarted right after the restore, so check its state before it handles
         // any event.
-        host.engine().step(now, List.of());
+        Steps.take(host.engine(), now, List.of());
         assertBeginning(host);
       }
-      host.engine().step(now, batch);
+      Steps.take(host.engine(), now, batch);
       host.engine().checkInvariants();
       if (host.epoch() != host.epoch) {
         assertBeginning(host);
@@ -420,7 +420,7 @@ final class World {
       for (int more = Outbox.WINDOW / Mailbox.BATCH;
           more > 0 && host.engine().nextStep() <= now;
           more--) {
-        host.engine().step(now, List.of()); // A step handles only one batch of entries.
+        Steps.take(host.engine(), now, List.of()); // A step handles only one batch of entries.
       }
       if (!host.engine().isHalted() && host.engine().nextStep() <= now) {
         throw new AssertionError(host.name + " has not done everything that is due");
@@ -473,7 +473,7 @@ final class World {
     return restoreRequests.stream()
         .map(Restore::snapshot)
         .filter(snapshot ->
-            WireMessages.id(Objects.requireNonNull(snapshot.id())).equals(saved.getRestored()))
+            SnapshotIds.encode(Objects.requireNonNull(snapshot.id())).equals(saved.getRestored()))
         .findFirst()
         .orElseThrow();
   }

@@ -9,7 +9,7 @@ import cutline.cli.command.ThisProgram;
 import cutline.operations.TransportProtocol;
 import cutline.operations.remote.RemoteBank;
 import cutline.operations.supervisor.LocalBank;
-import cutline.runtime.Network;
+import cutline.runtime.network.Network;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

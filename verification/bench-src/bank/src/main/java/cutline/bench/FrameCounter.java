@@ -1,9 +1,9 @@
 package cutline.bench;
 
-import cutline.runtime.Connection;
-import cutline.runtime.DialFailure;
-import cutline.runtime.MalformedException;
-import cutline.runtime.Transport;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.network.Connection;
+import cutline.runtime.network.DialFailure;
+import cutline.runtime.network.Transport;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the frames that branches receive from each other. */

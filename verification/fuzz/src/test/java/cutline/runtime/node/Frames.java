@@ -5,7 +5,7 @@ import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.bank.protocol.BankCodec;
 import cutline.core.SnapshotId;
-import cutline.runtime.channel.WireMessages;
+import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
@@ -52,7 +52,8 @@ final class Frames {
 
   static byte[] marker(long number, SnapshotId id) {
     return entry(
-        number, Entry.newBuilder().setMarker(Marker.newBuilder().setSnapshot(WireMessages.id(id))));
+        number,
+        Entry.newBuilder().setMarker(Marker.newBuilder().setSnapshot(SnapshotIds.encode(id))));
   }
 
   static byte[] refusal() {
@@ -83,7 +84,7 @@ final class Frames {
             Entry.newBuilder()
                 .setReport(
                     ReportFragment.newBuilder()
-                        .setSnapshot(WireMessages.id(OF_B))
+                        .setSnapshot(SnapshotIds.encode(OF_B))
                         .setFragments(1)
                         .setData(report.toByteString()))),
         entry(
@@ -91,7 +92,7 @@ final class Frames {
             Entry.newBuilder()
                 .setDecision(
                     Decision.newBuilder()
-                        .setSnapshot(WireMessages.id(OF_A))
+                        .setSnapshot(SnapshotIds.encode(OF_A))
                         .setStatus(Decision.Status.ABORTED)
                         .setReason("no longer needed"))),
         entry(
@@ -101,7 +102,7 @@ final class Frames {
                     RestorePrepare.newBuilder()
                         .setAttempt("A.1.1")
                         .setEpoch(1)
-                        .setSnapshot(WireMessages.id(OF_B)))),
+                        .setSnapshot(SnapshotIds.encode(OF_B)))),
         entry(7, Entry.newBuilder().setRestoreVote(RestoreVote.newBuilder().setAttempt("B.1.1"))),
         entry(
             8, Entry.newBuilder().setRestoreAbort(RestoreAbort.newBuilder().setAttempt("A.1.1"))));

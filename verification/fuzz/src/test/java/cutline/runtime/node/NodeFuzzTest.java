@@ -3,8 +3,8 @@ package cutline.runtime.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import cutline.runtime.Store;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.store.Store;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import cutline.fuzz.Texts;
-import cutline.runtime.Batch;
-import cutline.runtime.Store;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.saved.SavedPeer;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

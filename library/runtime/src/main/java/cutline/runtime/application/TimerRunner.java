@@ -1,0 +1,194 @@
+package cutline.runtime.application;
+
+import cutline.runtime.DueTime;
+import cutline.runtime.EngineRefusedException;
+import cutline.runtime.keyed.KeyedState;
+import cutline.runtime.keyed.TimerQueue;
+import cutline.runtime.keyed.TimerQueue.Timer;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
+import cutline.runtime.time.StepClock;
+import cutline.runtime.time.Timed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Calls the application for each timer that is due. The timers of one step share its commit.
+ *
+ * <p>A timer that has stopped or hung a process is <i>blocked</i>. The successor must be able to
+ * recognize it, so a timer fires only once it has been committed.
+ */
+public final class TimerRunner<M> implements Timed {
+
+  private static final int MAX_PER_STEP = 1_000;
+  private static final long RETRY_DELAY = Duration.ofSeconds(1).toNanos();
+
+  /**
+   * Once this many retries have failed in a second, the others wait, so that the engine can rest.
+   */
+  private static final int MAX_FAILED_RETRIES = 1_000;
+
+  private final NodeContext<?, M> context;
+  private final ApplicationInvoker<?, M> invoker;
+  private final KeyedState keyed;
+  private final TimerQueue queue;
+  private final Notes notes;
+  private final Pause pause;
+
+  private boolean hasWaitedForCommit;
+  private int failedRetries;
+
+  /** When the second ends in which {@link #failedRetries} are counted. */
+  private long secondEnds = AT_ONCE;
+
+  public TimerRunner(
+      NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, KeyedState keyed, Pause pause)
+      throws Store.StoreException {
+    this.pause = pause;
+    this.context = context;
+    this.invoker = invoker;
+    this.keyed = keyed;
+    this.queue = keyed.timers();
+    this.notes = new Notes(context.store(), StoreKey.TIMER_NOTE);
+    notes.load();
+    for (String note : notes.keys()) {
+      Timer timer = keyed.timer(StoreKey.TIMER_NOTE.rest(note));
+      if (timer != null) {
+        queue.block(timer);
+        context.warn(
+            new Warning(
+                Warning.Kind.BLOCKED,
+                "%s blocks %s, because %s. Fix the cause, and then retry it, or cancel it"
+                    .formatted(context.name(), timer.description(), notes.reason(timer))));
+      }
+    }
+  }
+
+  /** Deletes the notes of the timers that have been retried or canceled. */
+  public void deleteOldNotes() {
+    if (notes.keys().size() > queue.blocked().size()) {
+      List<String> old = new ArrayList<>(notes.keys());
+      queue.blocked().forEach(timer -> old.remove(timer.noteKey()));
+      old.forEach(notes::remove);
+    }
+  }
+
+  /** Returns the keys of the blocked timers, each with the reason. */
+  public SortedMap<String, String> blocked() {
+    SortedMap<String, String> reasons = new TreeMap<>();
+    queue.blocked().forEach(timer -> reasons.put(timer.key(), String.valueOf(notes.reason(timer))));
+    return reasons;
+  }
+
+  public void retry(String key) {
+    Timer timer = keyed.timer(key);
+    if (timer == null || !queue.blocked().contains(timer)) {
+      throw new EngineRefusedException(
+          EngineRefusedException.Kind.NOT_FOUND,
+          "no timer with the key '%s' is blocked".formatted(key));
+    }
+    queue.unblock(timer);
+  }
+
+  @Override
+  public long dueAt(long now) {
+    return Math.max(pause.earliestTimer(), nextTimer(now));
+  }
+
+  /** Converts from the timers' clock to the engine's. */
+  private long nextTimer(long now) {
+
+    Timer first = queue.first();
+    if (first == null) {
+      return nextRetry();
+    }
+    long time = context.application().timerClock(now);
+    long due = now + (Math.max(first.due(), time) - time);
+    return Math.min(due < now ? NEVER : due, nextRetry()); // The sum may overflow.
+  }
+
+  private long nextRetry() {
+    Map.Entry<Timer, Long> failure = queue.firstFailure();
+    long earliest = failedRetries < MAX_FAILED_RETRIES ? AT_ONCE : secondEnds;
+    return failure == null ? NEVER : Math.max(failure.getValue() + RETRY_DELAY, earliest);
+  }
+
+  /** Returns whether the last {@link #runDue} has left a timer that wasn't committed yet. */
+  public boolean hasWaitedForCommit() {
+    return hasWaitedForCommit;
+  }
+
+  @Override
+  public void runDue(long now) {
+    if (pause.earliestTimer() <= now) {
+      hasWaitedForCommit = false;
+      repeat(() -> retryNext(now));
+      repeat(() -> fireNext(now));
+    }
+  }
+
+  /** Gives the work its own share of the step's time, so that no other work can starve it. */
+  private void repeat(BooleanSupplier work) {
+    StepClock clock = context.step().clock();
+    long end = clock.elapsed() + StepClock.TARGET;
+    int count = 0;
+    while (count < MAX_PER_STEP && work.getAsBoolean() && clock.elapsed() <= end) {
+      count++;
+    }
+  }
+
+  /** Fires the first timer, and returns whether it was due. */
+  private boolean fireNext(long now) {
+    Timer first = queue.first();
+    if (first == null || first.due() > context.application().timerClock(now)) {
+      return false;
+    } else if (keyed.isUnsaved(first.entry())) {
+      hasWaitedForCommit = true;
+      return false;
+    }
+    fire(first, now);
+    return true;
+  }
+
+  /** Retries the timer that failed longest ago, and returns whether that was due. */
+  private boolean retryNext(long now) {
+    Map.Entry<Timer, Long> failure = queue.firstFailure();
+    if (failure == null || nextRetry() > now) {
+      return false;
+    }
+    if (now >= secondEnds) {
+      secondEnds = now + RETRY_DELAY;
+      failedRetries = 0;
+    }
+    failedRetries += fire(failure.getKey(), now) ? 0 : 1;
+    return true;
+  }
+
+  /** Returns whether the timer has taken effect. */
+  private boolean fire(Timer timer, long now) {
+    String key = timer.key();
+    Exception failure =
+        invoker.call(
+            timer,
+            () -> {
+              invoker.keyedState(DueTime.MAP, DueTime.class).remove(key);
+              context.application().onTimer(key, invoker);
+            });
+    if (failure != null) {
+      queue.failed(timer, now);
+      // The key isn't in the sentence, because the log limits only repeats of the same sentence.
+      Exception named = new ExecutionException(timer.description() + " failed", failure);
+      context.afterCommit(
+          () -> context.listener().failed("a timer was undone, and fires again later", named));
+    }
+    return failure == null;
+  }
+}

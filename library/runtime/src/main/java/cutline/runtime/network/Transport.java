@@ -1,0 +1,75 @@
+package cutline.runtime.network;
+
+import cutline.runtime.encoding.MalformedException;
+
+/**
+ * Connects processes and carries frames between them. The first frame on a connection always
+ * arrives first. Later frames arrive in order if the channels are FIFO, otherwise in any order.
+ * Frames are lost only if the connection ends, and the processes then send them again on the next
+ * connection.
+ */
+public interface Transport {
+
+  /**
+   * Tries once to connect to a process. The result is passed to {@code dialer} exactly once, on any
+   * thread.
+   */
+  void dial(String peer, Dialer dialer);
+
+  /**
+   * Returns at how many addresses a process may be running. Dials reach those at which something
+   * listens in turn, and so do questions, whatever the dials in between have reached.
+   */
+  default int addresses(String peer) {
+    return 1;
+  }
+
+  /** Learns how an attempt to connect has ended. */
+  interface Dialer {
+
+    /** Returns whether the connection is only for a question, and not for channels. */
+    default boolean isQuestion() {
+      return false;
+    }
+
+    /**
+     * Returns whether the dial must reach the address whose turn it is, even if that is slow,
+     * because the answer decides whether the peer is absent.
+     */
+    default boolean isPatient() {
+      return false;
+    }
+
+    /** Called before any frame arrives. Returns the receiver for the new connection. */
+    Receiver connected(Connection connection);
+
+    /** Called if no connection could be established. */
+    void failed(DialFailure failure);
+  }
+
+  /** Takes the connections that a server accepts. */
+  @FunctionalInterface
+  interface Acceptor {
+
+    /** Called before any frame arrives. Returns the receiver for the new connection. */
+    Receiver accepted(Connection connection);
+  }
+
+  /**
+   * Receives the frames that arrive on one connection. Only one thread at a time calls a receiver.
+   */
+  interface Receiver {
+
+    /** Handles a frame. A {@link MalformedException} makes the transport close the connection. */
+    void received(byte[] frame) throws MalformedException;
+
+    /**
+     * Called after each group of frames that arrived together, so that the receiver can handle them
+     * together. Also called before {@link #closed} if {@link #received} has thrown an exception.
+     */
+    default void batchEnd() {}
+
+    /** Called exactly once, when the connection has ended and no more frames will arrive. */
+    void closed();
+  }
+}

@@ -1,0 +1,36 @@
+package cutline.runtime.process;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The actions that wait for the next commit, in order. */
+public final class AfterCommit {
+
+  private final List<Runnable> actions = new ArrayList<>();
+
+  public void add(Runnable action) {
+    actions.add(action);
+  }
+
+  /** Returns a position for {@link #undoTo}. */
+  public int mark() {
+    return actions.size();
+  }
+
+  /** Drops the actions that were added after a {@link #mark}, because their call has failed. */
+  public void undoTo(int mark) {
+    actions.subList(mark, actions.size()).clear();
+  }
+
+  /** Returns a copy of the waiting actions. */
+  public List<Runnable> list() {
+    return List.copyOf(actions);
+  }
+
+  /** Removes and returns the waiting actions. */
+  public List<Runnable> take() {
+    List<Runnable> taken = list();
+    actions.clear();
+    return taken;
+  }
+}

@@ -1,0 +1,221 @@
+package cutline.runtime.process;
+
+import static cutline.runtime.Invariant.check;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import cutline.runtime.Progress;
+import cutline.runtime.Trigger;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Collects the changes that a process makes during a step, and commits them to the {@link Store} as
+ * one batch.
+ */
+public final class BufferedStore {
+
+  private static final int CHANGE_OVERHEAD = 100;
+
+  private final Store store;
+  private final Progress progress;
+  private Batch batch = new Batch();
+
+  /** Roughly how much memory the batch takes. */
+  private long bytes;
+
+  /** The notes that this process has written since its last commit. Also serves as their lock. */
+  private final List<String> notes = new ArrayList<>();
+
+  public BufferedStore(Store store) {
+    this(store, new Progress());
+  }
+
+  /** {@code progress} is paused while the store works, because a slow store is no hang. */
+  public BufferedStore(Store store, Progress progress) {
+    this.store = store;
+    this.progress = progress;
+  }
+
+  private interface Operation {
+    void run() throws Store.StoreException;
+  }
+
+  private void await(Operation operation) throws Store.StoreException {
+    Progress.Activity paused = progress.pause();
+    operation.run();
+    progress.resume(paused);
+  }
+
+  public interface Reader<T> {
+    void read(String key, T value) throws MalformedException;
+  }
+
+  public void put(String key, byte[] value) {
+    check(StoreKey.isListed(key), "every key is listed in StoreKey");
+    batch.put(key, value);
+    bytes += CHANGE_OVERHEAD + key.length() + value.length;
+  }
+
+  public void put(String key, MessageLite value) {
+    put(key, value.toByteArray());
+  }
+
+  public void delete(String key) {
+    batch.delete(key);
+    bytes += CHANGE_OVERHEAD + key.length();
+  }
+
+  public void deletePrefix(String prefix) {
+    batch.deletePrefix(prefix);
+  }
+
+  public boolean waitsForDisk() {
+    return store.waitsForDisk();
+  }
+
+  public boolean isRemote() {
+    return store.isRemote();
+  }
+
+  public void checkOwner() throws Store.StoreException {
+    await(store::checkOwner);
+  }
+
+  public boolean isInPlace() {
+    return store.isInPlace();
+  }
+
+  public void recordPlace() throws Store.StoreException {
+    await(store::recordPlace);
+  }
+
+  public String howToTrust() {
+    return store.howToTrust();
+  }
+
+  public boolean hasAcceptedLoss() {
+    return store.hasAcceptedLoss();
+  }
+
+  public String howToAcceptLoss() {
+    return store.howToAcceptLoss();
+  }
+
+  public int largeBatch() {
+    return store.largeBatch();
+  }
+
+  public boolean isEmpty() {
+    return batch.isEmpty();
+  }
+
+  public void commit() throws Store.StoreException {
+    Batch all = batch;
+    batch = new Batch();
+    bytes = 0;
+    await(() -> {
+      synchronized (notes) {
+        notes.forEach(all::delete);
+        notes.clear();
+      }
+      store.commit(all);
+    });
+  }
+
+  /**
+   * Commits a note about an activity's trigger, without any of the step's changes. Any thread may
+   * call this. If the activity ends after all, the next commit deletes the note.
+   */
+  public void commitNote(Progress.Activity activity, String reason) throws Store.StoreException {
+    Trigger trigger = activity.trigger();
+    synchronized (notes) {
+      if (trigger != null && progress.current() == activity) {
+        Batch note = new Batch();
+        note.put(trigger.noteKey(), reason.getBytes(StandardCharsets.UTF_8));
+        store.commit(note);
+        notes.add(trigger.noteKey());
+      }
+    }
+  }
+
+  /** Keeps the batch small during work that needn't be atomic. */
+  public void commitIfLarge() throws Store.StoreException {
+    if (bytes > largeBatch()) {
+      commit();
+    }
+  }
+
+  public void scan(String prefix, Reader<byte[]> reader) throws Store.StoreException {
+    try {
+      await(() ->
+          store.scan(
+              prefix,
+              (key, value) -> {
+                try {
+                  reader.read(key, value);
+                } catch (MalformedException
+                    | IllegalArgumentException
+                    | IndexOutOfBoundsException e) {
+                  throw new Unreadable(key, e);
+                }
+              }));
+    } catch (Unreadable e) {
+      throw new Store.StoreException(e.what, e);
+    }
+  }
+
+  public <T extends Message> void scan(String prefix, Parser<T> parser, Reader<T> reader)
+      throws Store.StoreException {
+    scan(prefix, (key, value) -> reader.read(key, Untrusted.parse(parser, value)));
+  }
+
+  public <T extends Message> void read(String wanted, Parser<T> parser, Reader<T> reader)
+      throws Store.StoreException {
+    scan(
+        wanted,
+        (key, value) -> {
+          if (key.equals(wanted)) {
+            reader.read(key, Untrusted.parse(parser, value));
+          }
+        });
+  }
+
+  /** Parses a value that a {@link #scan} has found. */
+  public static <T extends Message> T parse(String key, Parser<T> parser, byte[] value)
+      throws Store.StoreException {
+    try {
+      return Untrusted.parse(parser, value);
+    } catch (MalformedException e) {
+      throw new Store.StoreException(new Unreadable(key, e).what, e);
+    }
+  }
+
+  /** Returns whether the store contains this key. Uncommitted changes don't count. */
+  public boolean contains(String wanted) throws Store.StoreException {
+    boolean[] found = {false};
+    scan(wanted, (key, value) -> found[0] |= key.equals(wanted));
+    return found[0];
+  }
+
+  public static String padded(long number, int digits) {
+    String text = Long.toString(number);
+    return "0".repeat(digits - text.length()) + text;
+  }
+
+  private static final class Unreadable extends RuntimeException {
+    final String what;
+
+    Unreadable(String key, Throwable cause) {
+      super(cause);
+      this.what = "the value of '" + key + "' is corrupt: " + cause.getMessage();
+    }
+  }
+}

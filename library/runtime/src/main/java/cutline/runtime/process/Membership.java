@@ -1,0 +1,147 @@
+package cutline.runtime.process;
+
+import cutline.core.Topology;
+import cutline.runtime.saved.SavedPeer;
+import cutline.runtime.saved.SavedTopology;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * The processes of the system, as this process's store knows them. The <i>founders</i> are those
+ * that the store was created with. If the system may grow, a start can <i>add</i> others.
+ *
+ * <p><b>Invariant:</b> a complete snapshot contains every process that has exchanged a message with
+ * one of its members. Three rules ensure that, without a coordinator:
+ *
+ * <ol>
+ *   <li>A process never drops a peer that it may have been connected to, or has messages for.
+ *   <li>It records each part with one set of processes. A part is stamped with the {@link #added}
+ *       names, and can be neither continued nor restored while those are different.
+ *   <li>An initiator accepts only parts that have exactly its own set's channels.
+ * </ol>
+ *
+ * <p>A change rewrites nothing but the list of names. It is part of the start's first commit, so a
+ * start that fails or crashes earlier leaves the store as it was.
+ */
+public final class Membership {
+
+  private final NodeContext<?, ?> context;
+  private final BufferedStore store;
+
+  private List<String> added = List.of();
+  private List<String> justAdded = List.of();
+  private List<String> justDropped = List.of();
+
+  /**
+   * Compares the configured processes with the stored ones, and accepts or refuses the change.
+   *
+   * @param isBlank see {@link LocalProcess#isBlank}
+   */
+  Membership(NodeContext<?, ?> context, boolean isBlank) throws Store.StoreException {
+    this.context = context;
+    this.store = context.store();
+    SavedTopology.Builder stored = SavedTopology.newBuilder();
+    store.read(
+        StoreKey.TOPOLOGY.key(), SavedTopology.parser(), (key, saved) -> stored.mergeFrom(saved));
+    added = List.copyOf(stored.getAddedList());
+    if (stored.getProcessesCount() == 0) {
+      store.put(StoreKey.TOPOLOGY.key(), configured());
+    } else if (!stored.build().equals(configured())) {
+      if (!context.config().mayGrow()) {
+        throw otherTopology(stored.build());
+      }
+      change(stored.getProcessesList(), isBlank && !store.isInPlace());
+    }
+  }
+
+  /** A store that hasn't been in use yet only corrects its founders, so it invites nobody. */
+  private void change(List<String> before, boolean isCorrection) throws Store.StoreException {
+    List<String> names = context.topology().names();
+    justAdded = without(names, before);
+    justDropped = without(before, names);
+    for (String name : justDropped) {
+      drop(name, isCorrection);
+    }
+    added = isCorrection ? List.of() : without(names, without(before, added));
+    store.put(StoreKey.TOPOLOGY.key(), configured());
+  }
+
+  private void drop(String name, boolean isCorrection) throws Store.StoreException {
+    SavedPeer.Builder peer = SavedPeer.newBuilder();
+    store.read(StoreKey.PEER.key(name), SavedPeer.parser(), (key, saved) -> peer.mergeFrom(saved));
+    if (!peer.getOutdatedReason().isEmpty()) {
+      throw missing(name, "knows that this store isn't the newest");
+    } else if (!isCorrection && (!added.contains(name) || Starts.mayHaveMet(store, name))) {
+      throw missing(name, "is part of the system");
+    } else if (peer.getMessagesSent() > 0) {
+      throw missing(name, "has messages waiting for it here");
+    }
+    store.delete(StoreKey.PEER.key(name));
+    store.delete(StoreKey.DECISIONS.key(name));
+    store.deletePrefix(StoreKey.OUTBOX.key(name + " "));
+  }
+
+  private static Store.StoreException missing(String name, String reason) {
+    return new Store.StoreException(
+        ("%s is missing from the peers, but %s: put it back. To remove a node, save a snapshot, hand"
+                + " the node's state to another with GlobalSnapshot.without, and start a new system"
+                + " from the result")
+            .formatted(name, reason));
+  }
+
+  private Store.StoreException otherTopology(SavedTopology saved) {
+    return new Store.StoreException(
+        ("it was created for a different topology, with the processes %s and with channels to %s"
+                + " and from %s; the processes are now %s")
+            .formatted(
+                String.join(", ", saved.getProcessesList()),
+                String.join(", ", saved.getToList()),
+                String.join(", ", saved.getFromList()),
+                String.join(", ", context.topology().names())));
+  }
+
+  private SavedTopology configured() {
+    Topology topology = context.topology();
+    SavedTopology.Builder saved =
+        SavedTopology.newBuilder().addAllProcesses(topology.names()).addAllAdded(added);
+    for (int to : topology.outgoing(context.self())) {
+      saved.addTo(topology.name(to));
+    }
+    for (int from : topology.incoming(context.self())) {
+      saved.addFrom(topology.name(from));
+    }
+    return saved.build();
+  }
+
+  /** Returns the processes that aren't founders, sorted. */
+  public List<String> added() {
+    return added;
+  }
+
+  /** Returns the processes that the store didn't know before this start. */
+  List<String> justAdded() {
+    return justAdded;
+  }
+
+  /** Tells the listener what this start has changed, once that is committed. */
+  public void reportChange() {
+    if (!justAdded.isEmpty()) {
+      context.reportMembership(
+          "%s has added %s to its peers".formatted(context.name(), String.join(", ", justAdded)));
+    }
+    if (!justDropped.isEmpty()) {
+      context.reportMembership(
+          "%s has taken %s out of its peers"
+              .formatted(context.name(), String.join(", ", justDropped)));
+    }
+  }
+
+  public static List<String> without(Collection<String> all, Collection<String> some) {
+    List<String> rest = new ArrayList<>(all);
+    rest.removeAll(some);
+    return List.copyOf(rest);
+  }
+}

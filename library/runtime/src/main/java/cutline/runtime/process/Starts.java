@@ -1,0 +1,102 @@
+package cutline.runtime.process;
+
+import cutline.runtime.saved.SavedStart;
+import cutline.runtime.saved.SavedStarts;
+import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
+import cutline.runtime.wire.KnownStart;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * For each peer, the last incarnation on this store that has gone through a handshake with it.
+ *
+ * <p><b>A store must contain the start that its peer remembers.</b> A process commits this record
+ * before it lets the peer complete a handshake. So a peer that remembers a later incarnation, or
+ * another one with the same number, has met another store. Restarting an old copy doesn't help,
+ * because its records advance only with handshakes.
+ */
+public final class Starts {
+
+  private static final String MISSING = " that isn't in this store";
+
+  private static final Incarnation NONE = new Incarnation(0, 0);
+
+  private final BufferedStore store;
+  private final Incarnation current;
+  private final Map<String, Incarnation> lastMet = new TreeMap<>();
+
+  /** Loads the records. They must be committed together with {@link LocalProcess#save}. */
+  public Starts(NodeContext<?, ?> context, LocalProcess local, long nonce)
+      throws Store.StoreException {
+    store = context.store();
+    current = new Incarnation(local.incarnation(), nonce);
+
+    // Without a record, a peer may remember any earlier incarnation.
+    context.topology().names().forEach(peer -> lastMet.put(peer, current));
+    lastMet.remove(context.name());
+    store.read(
+        StoreKey.STARTS.key(),
+        SavedStarts.parser(),
+        (key, saved) -> {
+          if (saved.getIncarnation() == current.counter() - 1) {
+            for (SavedStart start : saved.getStartsList()) {
+              lastMet.replace(
+                  start.getPeer(), new Incarnation(start.getIncarnation(), start.getNonce()));
+            }
+          }
+        });
+    local.membership().justAdded().forEach(peer -> lastMet.put(peer, NONE));
+    save();
+  }
+
+  /**
+   * Returns whether a peer may remember a start on this store. It can even if this process doesn't
+   * remember the peer, because the two commit at different moments of a handshake.
+   */
+  static boolean mayHaveMet(BufferedStore store, String peer) throws Store.StoreException {
+    SavedStarts.Builder all = SavedStarts.newBuilder();
+    store.read(StoreKey.STARTS.key(), SavedStarts.parser(), (key, saved) -> all.mergeFrom(saved));
+    return all.getStartsList().stream()
+        .noneMatch(
+            start -> start.getPeer().equals(peer) && start.getIncarnation() == NONE.counter());
+  }
+
+  public Incarnation current() {
+    return current;
+  }
+
+  /** Returns whether an incarnation that a peer remembers has run on another store. */
+  public boolean lacks(String peer, KnownStart known) {
+    Incarnation own = Objects.requireNonNull(lastMet.get(peer));
+    return known.getIncarnation() > own.counter()
+        || (known.getIncarnation() == own.counter() && known.getNonce() != own.nonce());
+  }
+
+  public static String objection(String peer, String self) {
+    return peer + " remembers a start of " + self + MISSING;
+  }
+
+  /** Returns whether a stored objection is only about a start, and not about entries. */
+  public static boolean isAbout(String objection) {
+    return objection.endsWith(MISSING);
+  }
+
+  public void meet(String peer) {
+    if (!current.equals(lastMet.put(peer, current))) {
+      save();
+    }
+  }
+
+  private void save() {
+    SavedStarts.Builder saved = SavedStarts.newBuilder().setIncarnation(current.counter());
+    lastMet.forEach((peer, start) ->
+        saved.addStarts(
+            SavedStart.newBuilder()
+                .setPeer(peer)
+                .setIncarnation(start.counter())
+                .setNonce(start.nonce())));
+    store.put(StoreKey.STARTS.key(), saved.build());
+  }
+}

@@ -1,0 +1,279 @@
+package cutline.runtime.snapshot;
+
+import com.google.protobuf.ByteString;
+import cutline.core.SnapshotId;
+import cutline.runtime.EngineRefusedException;
+import cutline.runtime.EngineRefusedException.Kind;
+import cutline.runtime.channel.Peer;
+import cutline.runtime.channel.PeerSet;
+import cutline.runtime.channel.Session;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.keyed.KeyedState;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.SnapshotIds;
+import cutline.runtime.store.Store;
+import cutline.runtime.time.Timed;
+import cutline.runtime.wire.Entry;
+import cutline.runtime.wire.KeyedEntries;
+import cutline.runtime.wire.KeyedPiece;
+import cutline.runtime.wire.KeyedRequest;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches the keyed state of a complete snapshot from all processes, and answers their requests for
+ * it. A process requests a few pieces at a time from each process, so a fetch neither fills a
+ * connection nor holds up other work.
+ *
+ * <p>Requests and pieces bypass the channel's log, which would write the whole state to disk once
+ * more. Instead, a request is repeated on each new connection. So a process that crashes answers
+ * after its restart.
+ */
+public final class KeyedStateFetcher implements Timed {
+
+  /** Reads the entries that this process had at a snapshot's cut, starting after a key. */
+  public interface Source {
+    KeyedPiece.Builder piece(SnapshotId id, String after) throws Store.StoreException;
+  }
+
+  private static final int PIECES_PER_REQUEST = 8;
+
+  private final NodeContext<?, ?> context;
+  private final PeerSet peers;
+  private final Source source;
+  private final Map<SnapshotId, Fetch> fetches = new LinkedHashMap<>();
+
+  /** The peers' requests, oldest first. Each step answers one, so that other work gets its turn. */
+  private final Deque<PeerRequest> unanswered = new ArrayDeque<>();
+
+  private record PeerRequest(
+      Peer peer, @Nullable Session session, SnapshotId id, KeyedRequest request) {
+    /** After a new connection, the peer asks again. */
+    boolean isObsolete() {
+      return peer.session() != session;
+    }
+  }
+
+  /**
+   * @param awaited the processes that have more entries
+   * @param entries for each process, the encoded entries that have arrived
+   */
+  private record Fetch(
+      long deadline,
+      SortedMap<String, Awaited> awaited,
+      SortedMap<String, ByteString> entries,
+      CompletableFuture<SortedMap<String, ByteString>> result) {}
+
+  private static final class Awaited {
+    /** The key that the next piece starts after. */
+    String after = "";
+
+    /** The connection on which the next piece was requested; {@code null} if it hasn't been. */
+    @Nullable Session session;
+
+    /**
+     * The pieces that haven't been added yet, by the key that they start after. Over UDP, they
+     * arrive in any order.
+     */
+    final Map<String, KeyedPiece> arrived = new TreeMap<>();
+  }
+
+  public KeyedStateFetcher(NodeContext<?, ?> context, PeerSet peers, Source source) {
+    this.context = context;
+    this.peers = peers;
+    this.source = source;
+  }
+
+  public void begin(
+      SnapshotId id,
+      Duration timeout,
+      long now,
+      CompletableFuture<SortedMap<String, ByteString>> result) {
+    if (fetches.containsKey(id) || fetches.size() >= context.config().limits().maxSnapshots()) {
+      throw new EngineRefusedException(
+          Kind.BUSY, "the keyed state of earlier snapshots is still in flight");
+    }
+    long deadline = now + context.totalTimeout(timeout).toNanos();
+    Fetch fetch = new Fetch(deadline, new TreeMap<>(), new TreeMap<>(), result);
+    fetches.put(id, fetch);
+    context.topology().names().forEach(process -> fetch.awaited().put(process, new Awaited()));
+  }
+
+  public void requestArrived(Peer peer, KeyedRequest request) throws MalformedException {
+    SnapshotId id = SnapshotIds.decode(request.getSnapshot());
+    if (context.topology().index(id.initiator()) < 0
+        || Integer.toUnsignedLong(request.getMore()) >= PIECES_PER_REQUEST
+        || request.getAfter().length() > KeyedState.MAX_KEY_LENGTH) {
+      throw new MalformedException("an invalid request for keyed state");
+    }
+    List<PeerRequest> earlier = unanswered.stream().filter(each -> each.peer() == peer).toList();
+    if (earlier.size() >= context.config().limits().maxSnapshots()) {
+      unanswered.remove(earlier.getFirst()); // The peer can't be waiting for that many fetches.
+    }
+    unanswered.add(new PeerRequest(peer, peer.session(), id, request));
+  }
+
+  private void answer(SnapshotId id, KeyedRequest request, Consumer<KeyedPiece> receiver) {
+    String after = request.getAfter();
+    int more = request.getMore();
+    do {
+      KeyedPiece piece = piece(id, after).setRequest(request(id, after, more)).build();
+      receiver.accept(piece);
+      after = piece.getContinuesAfter();
+      more--;
+    } while (more >= 0 && !after.isEmpty());
+  }
+
+  private static KeyedRequest request(SnapshotId id, String after, int more) {
+    return KeyedRequest.newBuilder()
+        .setSnapshot(SnapshotIds.encode(id))
+        .setAfter(after)
+        .setMore(more)
+        .build();
+  }
+
+  private KeyedPiece.Builder piece(SnapshotId id, String after) {
+    try {
+      return source.piece(id, after);
+    } catch (Store.StoreException e) {
+      return KeyedPiece.newBuilder().setFailed(Untrusted.line(e.getMessage() + ""));
+    }
+  }
+
+  public void pieceArrived(Peer peer, KeyedPiece piece) throws MalformedException {
+    if (piece.getContinuesAfter().length() > KeyedState.MAX_KEY_LENGTH) {
+      throw new MalformedException("a piece of keyed state with an invalid key");
+    }
+    Untrusted.parse(KeyedEntries.parser(), piece.getEntries().toByteArray());
+    addInOrder(SnapshotIds.decode(piece.getRequest().getSnapshot()), peer.name(), piece);
+  }
+
+  private void addInOrder(SnapshotId id, String process, KeyedPiece piece) {
+    Fetch fetch = fetches.get(id);
+    Awaited awaited = fetch == null ? null : fetch.awaited().get(process);
+    if (fetch == null || awaited == null || awaited.arrived.size() >= PIECES_PER_REQUEST) {
+      return;
+    }
+    awaited.arrived.put(piece.getRequest().getAfter(), piece);
+    KeyedPiece next;
+    while ((next = awaited.arrived.remove(awaited.after)) != null) {
+      awaited.after = next.getContinuesAfter();
+      if (next.getRequest().getMore() == 0) {
+        awaited.session = null;
+      }
+      if (!add(id, fetch, process, next)) {
+        return;
+      }
+    }
+  }
+
+  /** Returns whether more pieces are needed from this process. */
+  private boolean add(SnapshotId id, Fetch fetch, String process, KeyedPiece piece) {
+    // Two encoded lists of entries, one after the other, are the encoding of the joined list.
+    fetch.entries().merge(process, piece.getEntries(), ByteString::concat);
+    long limit = context.config().snapshots().fetchedBytes();
+    if (!piece.getFailed().isEmpty()) {
+      fail(
+          id,
+          Kind.FAILED,
+          process + " can't send its keyed state: " + Untrusted.line(piece.getFailed()));
+    } else if (fetchedBytes() > limit) {
+      fail(
+          id,
+          Kind.FAILED,
+          ("%s can't fetch more than %d MiB of keyed state at once: give it a larger heap (-Xmx),"
+                  + " or use checkpoint, which fetches none")
+              .formatted(context.name(), limit >> 20));
+    } else if (!piece.getContinuesAfter().isEmpty()) {
+      return true;
+    } else {
+      fetch.awaited().remove(process);
+      if (fetch.awaited().isEmpty()) {
+        fetches.remove(id);
+        context.afterCommit(() -> fetch.result().complete(fetch.entries()));
+      }
+    }
+    return false;
+  }
+
+  private long fetchedBytes() {
+    return fetches.values().stream()
+        .flatMap(fetch -> fetch.entries().values().stream())
+        .mapToLong(ByteString::size)
+        .sum();
+  }
+
+  /** Requests the next pieces, unless they are in flight. This process answers itself at once. */
+  private void requestNext(SnapshotId id, String process, Awaited awaited) {
+    KeyedRequest request = request(id, awaited.after, PIECES_PER_REQUEST - 1);
+    if (process.equals(context.name())) {
+      answer(id, request, piece -> addInOrder(id, process, piece));
+      return;
+    }
+    Peer peer = peers.get(process);
+    if (peer.isConnected() && peer.session() != awaited.session) {
+      awaited.session = peer.session();
+      awaited.arrived.clear();
+      peer.signal(Entry.newBuilder().setKeyedRequest(request));
+    }
+  }
+
+  /** Answers a request, continues each fetch, and handles expired deadlines. */
+  @Override
+  public void runDue(long now) {
+    PeerRequest next = unanswered.poll();
+    if (next != null && !next.isObsolete()) {
+      answer(
+          next.id(),
+          next.request(),
+          piece -> next.peer().signal(Entry.newBuilder().setKeyedPiece(piece)));
+    }
+    if (fetches.isEmpty()) {
+      return;
+    }
+    new LinkedHashMap<>(fetches)
+        .forEach((id, fetch) -> {
+          new TreeMap<>(fetch.awaited())
+              .forEach((process, awaited) -> requestNext(id, process, awaited));
+          if (fetch.deadline() <= now) {
+            fail(
+                id,
+                Kind.TIMED_OUT,
+                "the keyed state of %s didn't arrive in time"
+                    .formatted(String.join(", ", fetch.awaited().keySet())));
+          }
+        });
+  }
+
+  @Override
+  public long dueAt(long now) {
+    long next = unanswered.isEmpty() ? NEVER : now + 1;
+    for (Fetch fetch : fetches.values()) {
+      boolean hasOwnPiece = fetch.awaited().containsKey(context.name());
+      next = Math.min(next, hasOwnPiece ? now + 1 : fetch.deadline());
+    }
+    return next;
+  }
+
+  public void failAll(String reason) {
+    List.copyOf(fetches.keySet()).forEach(id -> fail(id, Kind.FAILED, reason));
+  }
+
+  private void fail(SnapshotId id, Kind kind, String reason) {
+    Fetch fetch = fetches.remove(id);
+    if (fetch != null) {
+      context.afterCommit(
+          () -> fetch.result().completeExceptionally(new EngineRefusedException(kind, reason)));
+    }
+  }
+}

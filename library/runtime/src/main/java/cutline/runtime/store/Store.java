@@ -1,0 +1,114 @@
+package cutline.runtime.store;
+
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** A sorted map with a process's durable state. Only one process at a time may use a store. */
+public interface Store extends AutoCloseable {
+
+  /**
+   * Makes either all changes in the batch durable, or none of them.
+   *
+   * @throws StoreException if the outcome is uncertain; the process must stop without retrying
+   */
+  void commit(Batch batch) throws StoreException;
+
+  /**
+   * Returns whether the state is on a server. If so, another process can take it over while this
+   * one is running, and only a {@link #commit} or {@link #checkOwner} notices that.
+   */
+  default boolean isRemote() {
+    return false;
+  }
+
+  /**
+   * Returns once it is certain that this process still owned the state after the call began.
+   *
+   * @throws StoreException if it no longer does; the process must stop
+   */
+  default void checkOwner() throws StoreException {}
+
+  /**
+   * Returns whether the store, when it was opened, was still where {@link #recordPlace} had last
+   * found it. A new, copied, reloaded or promoted store isn't, so a newer one may exist elsewhere.
+   * A store that promises no durability is always in its place.
+   */
+  default boolean isInPlace() {
+    return true;
+  }
+
+  /** Records durably that the store belongs where it is now, because its peers have vouched. */
+  default void recordPlace() throws StoreException {}
+
+  /**
+   * Returns what an operator does to this store so that it counts as {@linkplain #isInPlace in its
+   * place} at its next start, as an instruction such as "create the file ...".
+   */
+  default String howToTrust() {
+    return "";
+  }
+
+  /**
+   * Returns whether an operator has accepted, for this start, that the store lacks some commits.
+   * Such a store isn't in its place.
+   */
+  default boolean hasAcceptedLoss() {
+    return false;
+  }
+
+  /** Like {@link #howToTrust}, for {@link #hasAcceptedLoss}. */
+  default String howToAcceptLoss() {
+    return "";
+  }
+
+  /**
+   * Returns why a commit is waiting for a full disk or an absent server, in a sentence; {@code
+   * null} if none is.
+   */
+  default @Nullable String waitReason() {
+    return null;
+  }
+
+  /**
+   * Shows the processes that are waiting for this store that its holder is alive. Any thread may
+   * call this. It neither waits nor fails.
+   */
+  default void pulse() {}
+
+  /** From now on, makes calls fail instead of waiting. Any thread may call this. */
+  default void stopWaiting() {}
+
+  /** Calls {@code visitor} for each key that starts with {@code prefix}, in ascending order. */
+  void scan(String prefix, BiConsumer<String, byte[]> visitor) throws StoreException;
+
+  /** Returns whether a commit waits for a disk, so that it pays to commit more at once. */
+  default boolean waitsForDisk() {
+    return true;
+  }
+
+  /** Returns after roughly how many bytes to commit during work that needn't be atomic. */
+  default int largeBatch() {
+    return 4 * 1024 * 1024;
+  }
+
+  @Override
+  void close();
+
+  /** Thrown if the stored state is unavailable or can't be trusted. The message says why. */
+  class StoreException extends Exception {
+
+    /** Creates an exception whose message is {@code what}, on one line. */
+    public StoreException(String what) {
+      super(line(what));
+    }
+
+    /** Creates an exception with the error that the disk or decoder reported. */
+    public StoreException(String what, Throwable cause) {
+      super(line(what), cause);
+    }
+
+    private static String line(String what) {
+      return what.strip().replaceAll("\\s*(\\R|\\p{Cntrl})\\s*", " ");
+    }
+  }
+}
