@@ -55,7 +55,7 @@ module cutline.runtime {
       cutline.operations,
       cutline.simulation,
       cutline.testkit;
-  exports cutline.runtime.process to
+  exports cutline.runtime.process.status to
       cutline.api;
   exports cutline.runtime.store to
       cutline.api,

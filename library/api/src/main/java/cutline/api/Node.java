@@ -18,7 +18,7 @@ import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
 import cutline.runtime.node.NodeDriver;
 import cutline.runtime.node.Watchdog;
-import cutline.runtime.process.CallAdmission.Need;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Store;
 import cutline.runtime.time.Ticker;
 import java.lang.System.Logger.Level;
@@ -162,7 +162,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     timeout expires
    */
   public CompletableFuture<@Nullable Void> awaitPeers(Duration timeout) {
-    return requests.start(Need.NOTHING, true, () -> connections.awaitAll(requests, timeout));
+    return requests.query(Need.NOTHING, () -> connections.awaitAll(requests, timeout));
   }
 
   /** Returns the names of the nodes that this node is connected to now, sorted. */
@@ -181,8 +181,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     fails, the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
-    return requests.start(
-        Need.CURRENT_STATE, true, () -> snapshots.snapshot(timeout).thenApply(this::noteSnapshot));
+    return requests.query(
+        Need.CURRENT_STATE, () -> snapshots.snapshot(timeout).thenApply(this::noteSnapshot));
   }
 
   /**
@@ -194,10 +194,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     snapshot fails, the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<String> checkpoint(Duration timeout) {
-    return requests.start(
-        Need.CURRENT_STATE,
-        true,
-        () -> snapshots.checkpoint(timeout).thenApply(this::noteSnapshot));
+    return requests.query(
+        Need.CURRENT_STATE, () -> snapshots.checkpoint(timeout).thenApply(this::noteSnapshot));
   }
 
   private <T> T noteSnapshot(T result) {
@@ -228,7 +226,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     changes, and the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<@Nullable Void> restore(String snapshot) {
-    return requests.start(Need.CURRENT_STATE, false, () -> snapshots.restore(snapshot));
+    return requests.command(() -> snapshots.restore(snapshot));
   }
 
   /** Returns the channels to this node that are blocked, sorted by sender. */
@@ -333,13 +331,13 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
       drain.await(() -> !snapshots.isRestoring());
       drain.await(driver.stop()::isDone);
     }
-    end(reason, false, true);
+    end(reason, /* isFailure= */ false, /* freesResources= */ true);
   }
 
   /** Ends a node that can't continue. A successor needs its port and its lock at once. */
   private void stop(String reason) {
     LOG.log(Level.ERROR, reason);
-    end(reason, true, store.isRemote());
+    end(reason, /* isFailure= */ true, /* freesResources= */ store.isRemote());
   }
 
   private void end(String reason, boolean isFailure, boolean freesResources) {

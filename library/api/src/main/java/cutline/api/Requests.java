@@ -5,7 +5,7 @@ import cutline.api.internal.Adapters;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
-import cutline.runtime.process.CallAdmission.Need;
+import cutline.runtime.process.status.CallAdmission.Need;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
@@ -64,7 +64,7 @@ final class Requests<S, M> {
 
   /** Runs an action that changes nothing on the node's thread. */
   <T extends @Nullable Object> CompletableFuture<T> read(Function<NodeAccess<S, M>, T> action) {
-    return start(Need.CURRENT_STATE, true, () -> engine.call(Need.CURRENT_STATE, action));
+    return query(Need.CURRENT_STATE, () -> engine.call(Need.CURRENT_STATE, action));
   }
 
   /** Runs an action that may change something on the node's thread. */
@@ -80,12 +80,24 @@ final class Requests<S, M> {
     });
   }
 
+  /** Starts a request that changes nothing, and has steps of its own, such as a snapshot. */
+  <T extends @Nullable Object> CompletableFuture<T> query(
+      Need need, Supplier<CompletableFuture<T>> request) {
+    return start(need, true, request);
+  }
+
+  /** Like {@link #query}, for a restore. */
+  <T extends @Nullable Object> CompletableFuture<T> command(
+      Supplier<CompletableFuture<T>> request) {
+    return start(Need.CURRENT_STATE, false, request);
+  }
+
   /**
    * Starts a request, unless it is refused on arrival.
    *
    * @param isQuery whether the request changes nothing, so that its outcome is never unknown
    */
-  <T extends @Nullable Object> CompletableFuture<T> start(
+  private <T extends @Nullable Object> CompletableFuture<T> start(
       Need need, boolean isQuery, Supplier<CompletableFuture<T>> request) {
     if (engine.isEngineThread()) {
       throw new IllegalStateException(

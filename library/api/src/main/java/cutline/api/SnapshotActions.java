@@ -6,7 +6,7 @@ import cutline.runtime.EngineRefusedException;
 import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
 import cutline.runtime.node.Watchdog;
-import cutline.runtime.process.CallAdmission.Need;
+import cutline.runtime.process.status.CallAdmission.Need;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

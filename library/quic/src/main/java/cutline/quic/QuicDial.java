@@ -77,7 +77,9 @@ final class QuicDial extends ChannelInboundHandlerAdapter {
                   + peer
                   + " (is its machine off, or has its address changed?)");
       case ClosedChannelException unused ->
-          DialFailure.of(peer + " closed the connection before answering");
+          DialFailure.of(
+              peer
+                  + " closed the connection before answering (does it run another version of Cutline?)");
       case SSLException unused -> DialFailure.of(peer + ": " + QuicTls.UNTRUSTED);
       default -> DialFailure.of("cannot reach " + peer + ": " + cause.getMessage());
     };

@@ -17,7 +17,7 @@ final class QuicTls {
 
   /** QUIC's exceptions don't say why a handshake has failed, so this names the likely reasons. */
   static final String UNTRUSTED =
-      "a certificate is not trusted (check its authority, its expiry and both machines' clocks), or the peer runs another version of Cutline";
+      "a certificate is not trusted: check its authority, its expiry and both machines' clocks";
 
   private static final String PROTOCOL = "cutline/" + NettyNetwork.VERSION;
 

@@ -12,6 +12,7 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,8 @@ class QuicVersionTest {
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   private final QuicNetwork network =
-      new QuicNetwork(1, new ConnectionLimits(End.TIMEOUT, End.TIMEOUT, 3, 5, 1 << 20), null);
+      new QuicNetwork(
+          1, new ConnectionLimits(End.TIMEOUT, Duration.ofSeconds(1), 3, 5, 1 << 20), null);
 
   @AfterEach
   void end() {

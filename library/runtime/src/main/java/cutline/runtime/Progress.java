@@ -38,6 +38,11 @@ public final class Progress {
     return current.get();
   }
 
+  /** Starts an activity of the engine's own, which no message or timer can be blamed for. */
+  public void beginOwnWork() {
+    begin(null);
+  }
+
   /** Starts the next activity. Throws an {@link Error} after {@link #abandon}. */
   public void begin(@Nullable Trigger trigger) {
     if (isAbandoned) {

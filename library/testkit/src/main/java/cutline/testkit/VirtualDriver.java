@@ -14,6 +14,7 @@ import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.DueTime;
+import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.listener.DecidedSnapshot;
 import cutline.runtime.listener.HaltCause;
@@ -217,7 +218,10 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
 
   <T extends @Nullable Object> T call(String event, BiFunction<A, Context<M>, T> action) {
     return request(access -> {
-      access.requireNoRestore();
+      EngineRefusedException refusal = engine.admission().ifRestoring();
+      if (refusal != null) {
+        throw refusal;
+      }
       return tracer.call(
           event, Adapters.toApi(access, world), context -> action.apply(application, context));
     });

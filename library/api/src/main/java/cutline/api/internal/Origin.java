@@ -10,16 +10,16 @@ import cutline.runtime.wire.SnapshotFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 
 /**
  * The saved snapshot that a new system starts from. The system's name includes a digest of the
- * snapshot and the founders. Processes with a different origin therefore belong to a different
- * system, and refuse each other's connections and directories.
+ * snapshot. Processes with a different origin therefore belong to a different system, and refuse
+ * each other's connections and directories.
  */
 public final class Origin {
 
@@ -43,23 +43,35 @@ public final class Origin {
     requireAll(file, content, members);
     Optional<ProcessPart> part =
         content.getPartsList().stream().filter(each -> each.getProcess().equals(name)).findFirst();
-    Set<String> founders = StoredProcess.founders(store);
-    byte[] names =
-        String.join("\n", founders.isEmpty() ? members : founders).getBytes(StandardCharsets.UTF_8);
-    String digest = HexFormat.of().formatHex(SnapshotFiles.digest(content, names), 0, 8);
-    String withoutDigest = SystemName.of(system, content.getSnapshot() + " (");
-    String full = withoutDigest + digest + ")";
+    List<String> inFile =
+        content.getPartsList().stream().map(ProcessPart::getProcess).sorted().toList();
+    String full = SystemName.of(system, origin(content, inFile));
     String stored = StoredProcess.systemOf(store).orElse(null);
     if (stored == null) {
       ProcessPart empty = ProcessPart.newBuilder().setProcess(name).build();
       StoredProcess.create(store, full, ChannelOrder.FIFO, part.orElse(empty));
-    } else if (part.isPresent() ? !stored.equals(full) : !stored.startsWith(withoutDigest)) {
-      // A process that isn't in the file may have joined later, and then doesn't know the founders.
+      return;
+    }
+    // Existing stores may have a digest of all founders, which a process that has joined doesn't
+    // know.
+    boolean isSame =
+        part.isEmpty()
+            ? stored.startsWith(SystemName.of(system, content.getSnapshot() + " ("))
+            : stored.equals(full)
+                || stored.equals(
+                    SystemName.of(system, origin(content, StoredProcess.founders(store))));
+    if (!isSame) {
       throw new Store.StoreException(
-          ("it belongs to the system '%s', but with %s and these peers, the system is '%s': use a"
+          ("it belongs to the system '%s', but with %s, the system is '%s': use a"
                   + " new store, or leave out the snapshot to resume the existing system")
               .formatted(stored, file, full));
     }
+  }
+
+  private static String origin(SnapshotFile content, Collection<String> processes) {
+    byte[] names = String.join("\n", processes).getBytes(StandardCharsets.UTF_8);
+    String digest = HexFormat.of().formatHex(SnapshotFiles.digest(content, names), 0, 8);
+    return "%s (%s)".formatted(content.getSnapshot(), digest);
   }
 
   private static void requireAll(Path file, SnapshotFile content, SortedSet<String> members)

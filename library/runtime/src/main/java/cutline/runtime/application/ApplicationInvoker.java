@@ -134,7 +134,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   private @Nullable Exception attempt(@Nullable Trigger trigger, Action action) {
     context.progress().begin(trigger);
     Exception failure = transact(action);
-    context.progress().begin(null);
+    context.progress().beginOwnWork();
     return failure;
   }
 

@@ -6,7 +6,7 @@ import static cutline.runtime.time.Timed.NEVER;
 import cutline.runtime.channel.Link;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.process.NodeContext;
-import cutline.runtime.process.Status;
+import cutline.runtime.process.status.Status;
 import cutline.runtime.time.StepClock;
 
 /**

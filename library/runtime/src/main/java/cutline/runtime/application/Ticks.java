@@ -3,7 +3,6 @@ package cutline.runtime.application;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.time.Timed;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /** Calls {@link EngineApplication#tick} when the application has asked for it. */
 public final class Ticks<M> implements Timed {
@@ -15,18 +14,16 @@ public final class Ticks<M> implements Timed {
   private final Pause pause;
 
   /** The earliest time for the next tick, after one has thrown an exception. */
-  private long retryAt;
+  private long retryAt = AT_ONCE;
 
-  /** {@code earlier} is the object from before a restore; {@code null} after a start. */
-  public Ticks(
-      NodeContext<?, M> context,
-      ApplicationInvoker<?, M> invoker,
-      Pause pause,
-      @Nullable Ticks<M> earlier) {
+  public Ticks(NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, Pause pause) {
     this.context = context;
     this.invoker = invoker;
     this.pause = pause;
-    this.retryAt = earlier == null ? AT_ONCE : earlier.retryAt;
+  }
+
+  public void takeOver(Ticks<M> earlier) {
+    retryAt = earlier.retryAt;
   }
 
   @Override

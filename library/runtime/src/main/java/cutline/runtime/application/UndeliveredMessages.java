@@ -318,7 +318,7 @@ public final class UndeliveredMessages<M> {
     }
     context.progress().begin(raw);
     ArrivedMessage<M> decoded = raw.decoded(context.codec());
-    context.progress().begin(null);
+    context.progress().beginOwnWork();
     return decoded;
   }
 

@@ -91,7 +91,7 @@ public final class Handshakes implements Opening, Timed {
   public long dueAt(long now) {
     long next = NEVER;
     for (Peer peer : peers) {
-      next = Math.min(next, Math.min(peer.link().greetingDeadline(), dialAt(peer)));
+      next = Math.min(next, Math.min(peer.link().helloDeadline(), dialAt(peer)));
     }
     return next;
   }
@@ -111,7 +111,7 @@ public final class Handshakes implements Opening, Timed {
   @Override
   public void runDue(long now) {
     for (Peer peer : peers) {
-      peer.link().requireGreeting(now);
+      peer.link().giveUpIfOverdue(now);
       if (dialAt(peer) <= now) {
         peer.link().dialing();
         transport.dial(peer.name(), Session.dialer(mailbox, peer.name(), false, false));
@@ -187,7 +187,7 @@ public final class Handshakes implements Opening, Timed {
   @Override
   public void greeted(Session session, Hello hello, long now) {
     hellos.acceptInvitation(hello);
-    if (session.dialed() != null && !awaitsGreeting(session)) {
+    if (session.dialed() != null && !awaitsHello(session)) {
       // The connection was made in an earlier epoch, or the peer has taken too long to say hello.
       session.close();
       return;
@@ -261,14 +261,14 @@ public final class Handshakes implements Opening, Timed {
     return null;
   }
 
-  private boolean awaitsGreeting(Session session) {
+  private boolean awaitsHello(Session session) {
     String dialed = session.dialed();
-    return dialed != null && peers.get(dialed).link().awaitsGreeting(session);
+    return dialed != null && peers.get(dialed).link().awaitsHello(session);
   }
 
   private @Nullable Peer talkingOn(Session session) {
     String dialed = session.dialed();
-    if (dialed != null && awaitsGreeting(session)) {
+    if (dialed != null && awaitsHello(session)) {
       return peers.get(dialed);
     }
     Peer peer = peers.connectedBy(session);

@@ -116,7 +116,6 @@ public final class Hellos {
     boolean isInvited =
         local.isBlank()
             && hello.getInvites()
-            && !hello.getOutdated()
             && hello.getTo().equals(context.name())
             && peerNamed(hello.getFrom()) != null
             && SystemName.differOnlyInOrigin(hello.getSystem(), local.system());
@@ -153,16 +152,33 @@ public final class Hellos {
       }
       return peer;
     }
-    boolean isStray =
-        !hello.getSystem().equals(local.system())
-            && hello.getTo().equals(context.name())
-            && !isJoining(hello, peer);
+    boolean isStray = isStray(hello, peer);
     if (isStray && peer != null) {
       trust.sawStray(peer, now);
     }
     refuseAndWarn(
         session, hello, refusal(Refusal.Code.WRONG_IDENTITY, reason).setOtherSystem(isStray));
     return null;
+  }
+
+  /**
+   * Returns whether a hello shows that another system has replaced this one, or the reverse. A
+   * process that a peer has just added shows no such thing, and neither does a store that is empty.
+   */
+  private boolean isStray(Hello hello, @Nullable Peer peer) {
+    boolean isEmptyStore =
+        (hello.getBlank() || local.isBlank())
+            && SystemName.differOnlyInOrigin(hello.getSystem(), local.system());
+    return !hello.getSystem().equals(local.system())
+        && hello.getTo().equals(context.name())
+        && !isEmptyStore
+        && !isJoining(hello, peer)
+        && !isMerger(hello, peer);
+  }
+
+  /** A real newcomer has the old processes as its founders, so it never invites one. */
+  private static boolean isMerger(Hello hello, @Nullable Peer peer) {
+    return peer != null && peer.isNewcomer() && hello.getInvites();
   }
 
   private boolean isSameSystem(Hello hello, @Nullable Peer peer) {
@@ -175,7 +191,9 @@ public final class Hellos {
     NodeConfig config = context.config();
     String from = Untrusted.line(hello.getFrom());
     String dialed = session.dialed();
-    if (!isSameSystem(hello, peer)) {
+    if (isMerger(hello, peer)) {
+      return "each of them has already run without the other: start the new node on a new store";
+    } else if (!isSameSystem(hello, peer)) {
       return "they belong to different systems (%s belongs to %s, %s belongs to %s)"
           .formatted(from, Untrusted.line(hello.getSystem()), config.name(), local.system());
     } else if (!hello.getTo().equals(config.name())) {
@@ -231,7 +249,7 @@ public final class Hellos {
     boolean isRepeated =
         refusal.getCode() == Refusal.Code.NOT_A_PEER && hello.getFrom().equals(lastRefused);
     lastRefused = hello.getFrom();
-    if (peer == null ? !isRepeated : isNews(peer, refusal)) {
+    if (peer == null ? !isRepeated : noteReason(peer, refusal)) {
       warn(
           refusal.getCode(),
           "%s refused a connection from %s (%s): %s"
@@ -250,7 +268,7 @@ public final class Hellos {
         by == null
             || switch (refusal.getCode()) {
               case NOT_READY, NOT_A_PEER, CONNECTED, OUTDATED, FENCED -> false;
-              default -> isNews(by, refusal);
+              default -> noteReason(by, refusal);
             };
     if (isNews) {
       warn(
@@ -260,8 +278,9 @@ public final class Hellos {
   }
 
   /** Processes of two systems refuse each other in both directions, which is one problem. */
-  private static boolean isNews(Peer peer, RefusalOrBuilder refusal) {
-    return peer.link().isNews(refusal.getOtherSystem() ? "" : Untrusted.line(refusal.getReason()));
+  private static boolean noteReason(Peer peer, RefusalOrBuilder refusal) {
+    return peer.link()
+        .noteReason(refusal.getOtherSystem() ? "" : Untrusted.line(refusal.getReason()));
   }
 
   private void warn(Refusal.Code code, String sentence) {
@@ -272,7 +291,7 @@ public final class Hellos {
 
   /** Only the process that dials for the channels reports this, so that it is reported once. */
   void reportUnreachable(Peer peer, DialFailure failure) {
-    if (peer.link().dials() && peer.link().isNews(failure.reason())) {
+    if (peer.link().dials() && peer.link().noteReason(failure.reason())) {
       String sentence =
           "%s cannot reach %s: %s".formatted(context.name(), peer.name(), failure.reason());
       context.afterCommit(() -> context.listener().unreachable(peer.name(), failure, sentence));

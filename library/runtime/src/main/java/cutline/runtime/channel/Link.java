@@ -72,9 +72,7 @@ public final class Link {
   /** The connection that carries the channels; {@code null} if the peer is disconnected. */
   private @Nullable Session session;
 
-  /**
-   * Until then, the peer's name is kept free for its last process; see {@link #RESERVATION_TIME}.
-   */
+  /** When the {@link #RESERVATION_TIME} after the last connection ends. */
   private long reservedUntil = AT_ONCE;
 
   private int failures;
@@ -111,17 +109,17 @@ public final class Link {
   }
 
   /** Dials at once if the last attempt has reached nobody, because the peer has just shown up. */
-  void isReachableAgain() {
+  void redialIfUnreachable() {
     if (isUnreachable && state instanceof Idle) {
       state = new Idle(0);
     }
   }
 
   /**
-   * Returns whether this is a new reason why there is no connection, so that a lasting problem is
-   * reported only once. Reasons can alternate, because both processes may be dialing.
+   * Notes a reason why there is no connection, and returns whether it is new, so that a lasting
+   * problem is reported only once. Reasons can alternate, because both processes may be dialing.
    */
-  boolean isNews(String reason) {
+  boolean noteReason(String reason) {
     boolean isNew = reported.add(reason);
     if (reported.size() > MAX_REPORTED) {
       reported.removeFirst();
@@ -143,15 +141,15 @@ public final class Link {
     state = new AwaitingHello(made, now + HELLO_TIMEOUT);
   }
 
-  boolean awaitsGreeting(Session made) {
+  boolean awaitsHello(Session made) {
     return state instanceof AwaitingHello awaiting && awaiting.session() == made;
   }
 
-  long greetingDeadline() {
+  long helloDeadline() {
     return state instanceof AwaitingHello awaiting ? awaiting.deadline() : NEVER;
   }
 
-  void requireGreeting(long now) {
+  void giveUpIfOverdue(long now) {
     if (state instanceof AwaitingHello awaiting && awaiting.deadline() <= now) {
       state = new AwaitingClose();
       awaiting.session().close();
@@ -160,7 +158,7 @@ public final class Link {
 
   /** Accepts a valid hello. It replaces an earlier one whose handshake isn't complete. */
   void offer(Offer made) {
-    check(!dials || awaitsGreeting(made.session()), "the process that dials says hello first");
+    check(!dials || awaitsHello(made.session()), "the process that dials says hello first");
     Offer earlier = offer();
     if (earlier != null) {
       earlier.session().close();

@@ -1,7 +1,7 @@
 package cutline.runtime.channel;
 
 import cutline.runtime.network.DialFailure;
-import cutline.runtime.process.CallAdmission;
+import cutline.runtime.process.status.CallAdmission;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Hello;

@@ -402,7 +402,8 @@ public final class Peer {
    */
   public void transmit(long now, String ownStopReason) {
     Session session = link.session();
-    if (hasReportedStop == ownStopReason.isEmpty()) {
+    boolean hasStopped = !ownStopReason.isEmpty();
+    if (hasStopped != hasReportedStop) {
       acknowledgeBy(now); // The peer's snapshots depend on it.
     }
     if (session == null || nextTransmission() > now) {
@@ -415,7 +416,7 @@ public final class Peer {
       frames.add(Session.acknowledgement(received, ownStopReason, distance));
       acknowledgeBy = distance > 0 ? now + BackPressure.REPEAT_INTERVAL : NEVER;
       owedMarkers = 0;
-      hasReportedStop = !ownStopReason.isEmpty();
+      hasReportedStop = hasStopped;
     }
     frames.addAll(signals);
     signals.clear();

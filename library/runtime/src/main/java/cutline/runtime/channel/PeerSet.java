@@ -115,10 +115,8 @@ public final class PeerSet implements Iterable<Peer> {
       peer.setProcesses(hello.getProcessesList());
       String before = disagreement;
       disagreement = compareProcesses();
-      if (!Objects.equals(before, disagreement)) {
-        context.reportMembership(
-            Objects.requireNonNullElse(
-                disagreement, context.name() + " no longer knows of a node with different peers"));
+      if (disagreement != null && !disagreement.equals(before)) {
+        context.reportMembership(disagreement);
       }
     }
   }

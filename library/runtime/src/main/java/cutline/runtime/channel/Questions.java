@@ -48,7 +48,7 @@ public final class Questions implements Opening, Timed {
   public long dueAt(long now) {
     long next = NEVER;
     for (Witness witness : trust.witnesses()) {
-      next = Math.min(next, Math.min(witness.link().greetingDeadline(), askAt(witness)));
+      next = Math.min(next, Math.min(witness.link().helloDeadline(), askAt(witness)));
     }
     return next;
   }
@@ -75,7 +75,7 @@ public final class Questions implements Opening, Timed {
   @Override
   public void runDue(long now) {
     for (Witness witness : trust.witnesses()) {
-      witness.link().requireGreeting(now);
+      witness.link().giveUpIfOverdue(now);
       if (askAt(witness) <= now) {
         witness.dialing(() -> transport.addresses(witness.name()));
         transport.dial(
@@ -157,8 +157,8 @@ public final class Questions implements Opening, Timed {
       restores.learn(question);
       boolean isOccupied = peer.isConnected() && peer.isOtherThan(question);
       hellos.sendLast(session, hellos.to(peer.name()).setOccupied(isOccupied));
-      peer.link().isReachableAgain();
-      trust.witness(peer.name()).link().isReachableAgain();
+      peer.link().redialIfUnreachable();
+      trust.witness(peer.name()).link().redialIfUnreachable();
     }
   }
 

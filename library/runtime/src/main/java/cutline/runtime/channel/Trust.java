@@ -7,7 +7,7 @@ import cutline.runtime.listener.Warning;
 import cutline.runtime.process.Membership;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.process.Starts;
-import cutline.runtime.process.Status;
+import cutline.runtime.process.status.Status;
 import cutline.runtime.store.Store;
 import cutline.runtime.time.Timed;
 import cutline.runtime.wire.Hello;
@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Collects what the peers say about this process's store, and derives its {@link Standing} and its
@@ -51,19 +50,19 @@ public final class Trust implements Timed {
   private String lastWarning = "";
   private String lastWayOut = "";
 
-  /** {@code earlier} is the object from before a restore; {@code null} after a start. */
-  public Trust(NodeContext<?, ?> context, PeerSet peers, @Nullable Trust earlier) {
+  public Trust(NodeContext<?, ?> context, PeerSet peers) {
     this.context = context;
     long now = context.step().now();
     this.peers = peers;
-    if (earlier == null) {
-      peers.forEach(peer -> witnesses.put(peer.name(), new Witness(peer.name(), now)));
-      isInPlace = context.store().isInPlace();
-    } else {
-      witnesses.putAll(earlier.witnesses);
-      isInPlace = earlier.isInPlace;
-      wasVouchedFor = earlier.wasVouchedFor;
-    }
+    peers.forEach(peer -> witnesses.put(peer.name(), new Witness(peer.name(), now)));
+    isInPlace = context.store().isInPlace();
+  }
+
+  /** A restore proves nothing about the store, so the evidence from before it still counts. */
+  public void takeOver(Trust earlier) {
+    witnesses.putAll(earlier.witnesses);
+    isInPlace = earlier.isInPlace;
+    wasVouchedFor = earlier.wasVouchedFor;
   }
 
   /** Waits until no other process answers under this one's name, too. */
@@ -135,8 +134,7 @@ public final class Trust implements Timed {
     } else if (!isInPlace && !unknown.isEmpty()) {
       // A process that this one doesn't ask may be the only witness against its store.
       String remark =
-          "has %s among its peers: give all nodes the same peers"
-              .formatted(Untrusted.line(String.join(", ", unknown)));
+          "running with %s as a peer".formatted(Untrusted.line(String.join(", ", unknown)));
       witness.heard(Answer.OTHER_PEERS, remark, now);
     } else {
       witness.heard(Answer.VOUCHED, "", now);
@@ -160,9 +158,12 @@ public final class Trust implements Timed {
       case NOT_A_PEER ->
           witness.heard(
               peer.isNewcomer() ? Answer.ABSENT : Answer.OTHER_PEERS,
-              "doesn't have %s among its peers yet".formatted(context.name()),
+              "running without %s as a peer".formatted(context.name()),
               now);
       case WRONG_IDENTITY -> turnedAway(peer, reason, now);
+      case NOT_READY ->
+          witness.heard(
+              Answer.REFUSED, context.config().mayGrow() ? "still starting" : reason, now);
       default -> witness.heard(Answer.REFUSED, reason, now);
     }
     if (refusal.getOtherSystem()) {
@@ -227,7 +228,10 @@ public final class Trust implements Timed {
     String sentence = context.name() + " is waiting for " + standing.reason();
     if (isInPlace || standing.awaited().contains(context.name())) {
       return sentence;
-    } else if (wasStoreEmpty()) {
+    } else if (witnesses().stream().anyMatch(witness -> witness.answer() == Answer.OTHER_PEERS)) {
+      return sentence + ". All nodes need the same peers: restart those that lack a name";
+    } else if (peers.list().stream()
+        .anyMatch(peer -> peer.incarnation() == null && !peer.isNewcomer())) {
       return sentence
           + ". Its store is new, so it must meet every peer once: start them. If it has run before, check the store's location";
     }

@@ -26,7 +26,9 @@ final class Witness {
   /** The connection of a question that hasn't been answered yet, if any. */
   private @Nullable Session asked;
 
-  /** A dial may find more addresses, so this is read only afterwards. */
+  /**
+   * Returns how many addresses the peer has. That can change, because each dial looks up its names.
+   */
   private IntSupplier addresses = () -> 1;
 
   /** How many questions in a row have found the peer absent, up to its number of addresses. */

@@ -31,13 +31,16 @@ final class Answers {
   /** Returns whether the commit may begin, which it may not after {@link #close}. */
   synchronized boolean beginCommit(List<Runnable> afterCommit) {
     if (!isClosed) {
-      actions = afterCommit;
+      actions = List.copyOf(afterCommit);
       isDurable = false;
     }
     return !isClosed;
   }
 
-  /** A refusal would invite the caller to repeat this call, and to stop the successor, too. */
+  /**
+   * Notes the call that has stopped the engine with an error. Its outcome is reported as unknown,
+   * because a caller would repeat a refused call, and so stop the successor, too.
+   */
   synchronized void blame(CompletableFuture<?> call) {
     culprit = call;
   }

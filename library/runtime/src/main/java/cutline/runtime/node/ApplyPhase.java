@@ -9,6 +9,11 @@ import cutline.runtime.time.Timed;
 /**
  * The first phase of a step: handles what has arrived, and what is due. All of that changes only
  * memory and the store's batch.
+ *
+ * <p>Calls, entries and timers share the step's time, so that a flood of one kind can't starve the
+ * others: each stops when the {@link StepClock} says so, and continues in the next step. The
+ * protocols' work comes last, because it acts on what the step has brought, such as the last report
+ * of a snapshot.
  */
 final class ApplyPhase {
 

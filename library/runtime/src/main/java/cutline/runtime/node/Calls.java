@@ -4,14 +4,13 @@ import cutline.runtime.application.ApplicationInvoker;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Trust;
-import cutline.runtime.process.CallAdmission.Need;
 import cutline.runtime.process.NodeContext;
-import cutline.runtime.process.Status;
+import cutline.runtime.process.status.CallAdmission.Need;
+import cutline.runtime.process.status.Status;
 import cutline.runtime.time.StepClock;
 import cutline.runtime.time.Timed;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the calls that other threads have posted, in order. While the process is waiting for its
@@ -25,18 +24,16 @@ final class Calls implements Timed {
   private final NodeContext<?, ?> context;
   private final ApplicationInvoker<?, ?> invoker;
   private final OwnerCheck ownerCheck;
-  private final Deque<Held> held;
+  private final Deque<Held> held = new ArrayDeque<>();
 
-  /** {@code earlier} is the object from before a restore; {@code null} after a start. */
-  Calls(
-      NodeContext<?, ?> context,
-      ApplicationInvoker<?, ?> invoker,
-      OwnerCheck ownerCheck,
-      @Nullable Calls earlier) {
+  Calls(NodeContext<?, ?> context, ApplicationInvoker<?, ?> invoker, OwnerCheck ownerCheck) {
     this.context = context;
     this.invoker = invoker;
     this.ownerCheck = ownerCheck;
-    this.held = earlier == null ? new ArrayDeque<>() : earlier.held;
+  }
+
+  void takeOver(Calls earlier) {
+    held.addAll(earlier.held);
   }
 
   void arrived(Mail.Task call, long now) {

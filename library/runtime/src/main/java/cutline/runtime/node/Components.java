@@ -94,9 +94,10 @@ record Components<S, M>(
     snapshots.undelivered().load();
     initiator.load(context.step().now());
     local.save(local.lastSnapshot());
+    local.membership().save();
 
     Starts starts = new Starts(context, local, nonce);
-    Trust trust = new Trust(context, peers, earlier == null ? null : earlier.trust);
+    Trust trust = new Trust(context, peers);
     Hellos hellos = new Hellos(context, local, peers, starts, trust, restores);
     Pause pause = new Pause(context, peers);
     OwnerCheck ownerCheck = new OwnerCheck(context);
@@ -117,8 +118,8 @@ record Components<S, M>(
         new Handshakes(context, local, peers, starts, trust, hellos, restores, transport, mailbox),
         pause,
         new TimerRunner<>(context, invoker, keyed, pause),
-        new Ticks<>(context, invoker, pause, earlier == null ? null : earlier.ticks),
-        new Calls(context, invoker, ownerCheck, earlier == null ? null : earlier.calls),
+        new Ticks<>(context, invoker, pause),
+        new Calls(context, invoker, ownerCheck),
         ownerCheck);
   }
 
@@ -143,6 +144,9 @@ record Components<S, M>(
   void takeOver(Components<S, M> earlier, RestoreProtocol.State.Decided decision) {
     restores.takeOver(earlier.restores, decision);
     events.takeOver(earlier.events);
+    trust.takeOver(earlier.trust);
+    ticks.takeOver(earlier.ticks);
+    calls.takeOver(earlier.calls);
     earlier.fetcher.failAll(
         "snapshot %s was restored meanwhile".formatted(decision.attempt().snapshot()));
     peers.takeOver(earlier.peers);
@@ -154,7 +158,9 @@ record Components<S, M>(
    */
   void resume(long now) {
     handshakes.settle(now);
-    // Only an observed process can't put this off. That is a bank's, whose deliveries send nothing.
+    // Stored messages wait until the peers have vouched, except in an observed process. Only the
+    // bank
+    // has those, and its deliveries send nothing, so they do no harm even on an outdated store.
     undelivered.replay(
         () -> !trust.standing().mayConnect() || context.step().clock().isOutOfTime());
     events.reportStart();

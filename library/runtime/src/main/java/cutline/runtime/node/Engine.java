@@ -12,9 +12,9 @@ import cutline.runtime.listener.HaltCause;
 import cutline.runtime.listener.NodeListener;
 import cutline.runtime.network.Transport;
 import cutline.runtime.process.BufferedStore;
-import cutline.runtime.process.CallAdmission;
-import cutline.runtime.process.CallAdmission.Need;
 import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.status.CallAdmission;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.snapshot.RestoreProtocol;
 import cutline.runtime.store.Store;
 import cutline.runtime.time.StepClock;
@@ -66,7 +66,7 @@ public final class Engine<S, M> {
         NodeContext.of(config, application, new CheckedCodec<>(codec), listener, store, time);
     this.transport = transport;
     this.nonce = config.random().getAsLong();
-    context.progress().begin(null);
+    context.progress().beginOwnWork();
     load(null);
     context.progress().pause();
   }
@@ -91,7 +91,7 @@ public final class Engine<S, M> {
   void step(long time, StepClock clock) {
     if (!isHalted()) {
       context.step().begin(time, clock);
-      context.progress().begin(null);
+      context.progress().beginOwnWork();
       runPhases(mailbox, time);
       context.progress().pause();
     }
@@ -160,12 +160,12 @@ public final class Engine<S, M> {
 
   /**
    * Like {@link #post}, but returns a result. The future completes once everything that the result
-   * depends on is durable. If {@code question} throws an exception, the future fails with the same
+   * depends on is durable. If {@code action} throws an exception, the future fails with the same
    * exception. If the engine stops first, only {@link #abandon} may complete the future.
    */
   public <T extends @Nullable Object> CompletableFuture<T> call(
-      Function<NodeAccess<S, M>, T> question) {
-    return call(Need.NOTHING, question);
+      Function<NodeAccess<S, M>, T> action) {
+    return call(Need.NOTHING, action);
   }
 
   /**
@@ -180,14 +180,14 @@ public final class Engine<S, M> {
 
   /** Like {@link #call}, for a call that the {@link #admission} refuses unless its need is met. */
   public <T extends @Nullable Object> CompletableFuture<T> call(
-      Need need, Function<NodeAccess<S, M>, T> question) {
+      Need need, Function<NodeAccess<S, M>, T> action) {
 
     CompletableFuture<T> answer = new CompletableFuture<>();
     mailbox.post(
         new Mail.Task(
             () -> {
               try {
-                context.afterCommit(new Answers.Answer<>(answer, question.apply(access)));
+                context.afterCommit(new Answers.Answer<>(answer, action.apply(access)));
               } catch (Error e) {
                 answers.blame(answer);
                 throw e;

@@ -116,7 +116,10 @@ final class Inboxes implements Timed {
     }
   }
 
-  /** Alternates between messages that have waited in the store and those in the inboxes. */
+  /**
+   * Alternates between messages that have waited in the store and those in the inboxes. A step that
+   * is overdue may handle only one, so the next such step begins with the other kind.
+   */
   private boolean handleNext() {
     return (budget + overdueSteps) % 2 == 0
         ? deliverStored() || takeTurn()

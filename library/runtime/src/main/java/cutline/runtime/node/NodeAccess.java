@@ -198,14 +198,6 @@ public final class NodeAccess<S, M> implements Sender<M> {
     return components.get().trust().standing().awaited();
   }
 
-  /** Throws an {@link EngineRefusedException} while this process is {@link #restoring}. */
-  public void requireNoRestore() {
-    EngineRefusedException refusal = components.get().context().admission().ifRestoring();
-    if (refusal != null) {
-      throw refusal;
-    }
-  }
-
   /** Returns the snapshots whose results this process doesn't know yet. */
   public List<OpenSnapshot> openSnapshots() {
     Components<S, M> current = components.get();
@@ -277,41 +269,37 @@ public final class NodeAccess<S, M> implements Sender<M> {
     return components.get().context().step().now();
   }
 
-  private Sender<M> sender() {
-    return components.get().invoker();
-  }
-
   Peer peer(String name) {
     return components.get().peers().get(name);
   }
 
   @Override
   public void send(String to, M message) {
-    sender().send(to, message);
+    components.get().invoker().send(to, message);
   }
 
   @Override
   public boolean isConnected(String to) {
-    return sender().isConnected(to);
+    return components.get().invoker().isConnected(to);
   }
 
   @Override
   public int inTransit(String to) {
-    return sender().inTransit(to);
+    return components.get().invoker().inTransit(to);
   }
 
   @Override
   public int unacknowledged(String to) {
-    return sender().unacknowledged(to);
+    return components.get().invoker().unacknowledged(to);
   }
 
   @Override
   public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
-    return sender().keyedState(name, type);
+    return components.get().invoker().keyedState(name, type);
   }
 
   @Override
   public void afterCommit(Runnable action) {
-    sender().afterCommit(action);
+    components.get().invoker().afterCommit(action);
   }
 }

@@ -93,7 +93,10 @@ public final class NodeDriver implements AutoCloseable {
     }
   }
 
-  /** Even logging can fail if the heap is full, and another step would commit half a call. */
+  /**
+   * Stops first, and logs afterwards. Logging can fail if the heap is full, and if another step ran
+   * then, it would commit half of the call that has failed.
+   */
   private void crash(Throwable bug) {
     stopped = true;
     try {

@@ -58,7 +58,7 @@ final class ReleasePhase {
         .listener()
         .measuredSelf(components.keyed().timers().earliest(), context.status().isCurrent());
     for (Runnable action : context.afterCommit().take()) {
-      context.progress().begin(null);
+      context.progress().beginOwnWork();
       action.run();
     }
     answers.forget();

@@ -71,11 +71,9 @@ public record StoredProcess(
   public static StoredProcess read(Store store) throws Store.StoreException {
     BufferedStore buffered = new BufferedStore(store);
     SavedProcess process = process(buffered);
-    List<String> processes = new ArrayList<>();
-    buffered.read(
-        StoreKey.TOPOLOGY.key(),
-        SavedTopology.parser(),
-        (key, saved) -> processes.addAll(saved.getProcessesList()));
+    List<String> processes =
+        buffered.get(StoreKey.TOPOLOGY.key(), SavedTopology.parser()).getProcessesList();
+
     Map<String, Long> incarnations = new TreeMap<>();
     incarnations.put(process.getName(), process.getIncarnation());
     buffered.scan(
@@ -87,12 +85,10 @@ public record StoredProcess(
   }
 
   private static SavedProcess process(BufferedStore buffered) throws Store.StoreException {
-    List<SavedProcess> found = new ArrayList<>();
-    buffered.read(StoreKey.PROCESS.key(), SavedProcess.parser(), (key, saved) -> found.add(saved));
-    if (found.isEmpty()) {
+    if (!buffered.contains(StoreKey.PROCESS.key())) {
       throw new Store.StoreException("it doesn't contain the state of a process");
     }
-    return found.getFirst();
+    return buffered.get(StoreKey.PROCESS.key(), SavedProcess.parser());
   }
 
   /** Returns whether a snapshot is COMPLETE and the store still contains this process's part. */
@@ -104,10 +100,9 @@ public record StoredProcess(
 
   /** Returns the tag of a snapshot that this store {@link #canRestore}. */
   public static int tag(Store store, SnapshotId snapshot) throws Store.StoreException {
-    List<SavedResult> found = new ArrayList<>();
-    new BufferedStore(store)
-        .read(PartKey.RESULT.key(snapshot), SavedResult.parser(), (key, saved) -> found.add(saved));
-    return found.getFirst().getTag();
+    return new BufferedStore(store)
+        .get(PartKey.RESULT.key(snapshot), SavedResult.parser())
+        .getTag();
   }
 
   /**
@@ -133,15 +128,11 @@ public record StoredProcess(
    * Returns the processes that a store was created with, sorted; empty if no process has run on it.
    */
   public static Set<String> founders(Store store) throws Store.StoreException {
-    Set<String> founders = new TreeSet<>();
-    new BufferedStore(store)
-        .read(
-            StoreKey.TOPOLOGY.key(),
-            SavedTopology.parser(),
-            (key, saved) -> {
-              founders.addAll(saved.getProcessesList());
-              saved.getAddedList().forEach(founders::remove);
-            });
+    SavedTopology saved =
+        new BufferedStore(store).get(StoreKey.TOPOLOGY.key(), SavedTopology.parser());
+    Set<String> founders = new TreeSet<>(saved.getProcessesList());
+    saved.getAddedList().forEach(founders::remove);
+
     return founders;
   }
 
@@ -208,7 +199,9 @@ public record StoredProcess(
   public static void restore(
       Store store, SnapshotId snapshot, long epoch, String attempt, long incarnation)
       throws Store.StoreException {
-    // An old copy is wanted here, so first forget what speaks against it.
+    // The operator has chosen this store, even if it is an old copy. So forget the peers'
+    // objections,
+    // and the starts that would let them object again.
     BufferedStore buffered = new BufferedStore(store);
     buffered.delete(StoreKey.STARTS.key());
     buffered.scan(
@@ -245,8 +238,9 @@ public record StoredProcess(
         }
       }
     }
-    // Keeps the newest incarnation of each peer, so that earlier incarnations can't connect again,
-    // and its objection, because following the others into an epoch makes no old copy newer.
+    // Keeps the newest incarnation of each peer, so that earlier ones can't connect again. Also
+    // keeps
+    // the peer's objection to this store, because an old copy is still old after a restore.
     buffered.scan(
         StoreKey.PEER.key(),
         SavedPeer.parser(),

@@ -1,6 +1,7 @@
 package cutline.runtime.process;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** The actions that wait for the next commit, in order. */
@@ -22,14 +23,14 @@ public final class AfterCommit {
     actions.subList(mark, actions.size()).clear();
   }
 
-  /** Returns a copy of the waiting actions. */
+  /** Returns a view of the waiting actions. */
   public List<Runnable> list() {
-    return List.copyOf(actions);
+    return Collections.unmodifiableList(actions);
   }
 
   /** Removes and returns the waiting actions. */
   public List<Runnable> take() {
-    List<Runnable> taken = list();
+    List<Runnable> taken = List.copyOf(actions);
     actions.clear();
     return taken;
   }

@@ -188,6 +188,13 @@ public final class BufferedStore {
         });
   }
 
+  /** Returns the committed value of a key; an empty message if there is none. */
+  public <T extends Message> T get(String key, Parser<T> parser) throws Store.StoreException {
+    List<T> found = new ArrayList<>();
+    read(key, parser, (same, value) -> found.add(value));
+    return found.isEmpty() ? parse(key, parser, new byte[0]) : found.getFirst();
+  }
+
   /** Parses a value that a {@link #scan} has found. */
   public static <T extends Message> T parse(String key, Parser<T> parser, byte[] value)
       throws Store.StoreException {

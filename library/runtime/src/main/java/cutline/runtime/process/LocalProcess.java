@@ -25,7 +25,7 @@ public final class LocalProcess {
   private final Membership membership;
 
   /** What the store says, except that the incarnation is the previous one. */
-  private SavedProcess before = SavedProcess.getDefaultInstance();
+  private SavedProcess stored = SavedProcess.getDefaultInstance();
 
   private @Nullable SnapshotId restored;
 
@@ -40,16 +40,16 @@ public final class LocalProcess {
       throw new Store.StoreException(
           "its start from a saved snapshot didn't finish: start it with startFrom again, or on a new store");
     } else {
-      before = before.toBuilder().setSystem(context.config().system()).setBlank(true).build();
+      stored = stored.toBuilder().setSystem(context.config().system()).setBlank(true).build();
     }
     membership = new Membership(context, isBlank());
     if (!context.config().mayGrow() || context.topology().size() == 1) {
-      before = before.toBuilder().clearBlank().build();
+      stored = stored.toBuilder().clearBlank().build();
     }
   }
 
   private void resume(SavedProcess saved) throws MalformedException {
-    before = saved;
+    stored = saved;
     restored = saved.hasRestored() ? SnapshotIds.decode(saved.getRestored()) : null;
   }
 
@@ -59,14 +59,14 @@ public final class LocalProcess {
         config.mayGrow()
             ? SystemName.differOnlyInOrigin(system(), config.system())
             : system().equals(config.system());
-    if (!isSameSystem || !before.getName().equals(config.name())) {
+    if (!isSameSystem || !stored.getName().equals(config.name())) {
       throw new OtherProcessException(
           "it contains the state of %s in the system %s, but this is %s in the system %s"
-              .formatted(before.getName(), before.getSystem(), config.name(), config.system()));
+              .formatted(stored.getName(), stored.getSystem(), config.name(), config.system()));
     }
-    ChannelOrder stored = before.getNonFifo() ? ChannelOrder.NON_FIFO : ChannelOrder.FIFO;
-    if (stored != config.topology().order()) {
-      throw new ChannelOrderException(stored);
+    ChannelOrder order = stored.getNonFifo() ? ChannelOrder.NON_FIFO : ChannelOrder.FIFO;
+    if (order != config.topology().order()) {
+      throw new ChannelOrderException(order);
     }
   }
 
@@ -79,13 +79,13 @@ public final class LocalProcess {
    * peer. Such a process may still correct its peers, and {@link #join} a running system.
    */
   public boolean isBlank() {
-    return before.getBlank();
+    return stored.getBlank();
   }
 
   /** Takes over the system's full name and its epoch from a peer that has added this process. */
   public void join(Hello invitation) {
-    before =
-        before.toBuilder()
+    stored =
+        stored.toBuilder()
             .setSystem(invitation.getSystem())
             .setEpoch(invitation.getEpoch())
             .setEpochAttempt(invitation.getEpochAttempt())
@@ -95,26 +95,26 @@ public final class LocalProcess {
 
   public void connected() {
     if (isBlank()) {
-      before = before.toBuilder().clearBlank().build();
+      stored = stored.toBuilder().clearBlank().build();
       save(lastSnapshot());
     }
   }
 
   /** Returns the system's full name; see {@link SystemName}. */
   public String system() {
-    return before.getSystem();
+    return stored.getSystem();
   }
 
   /** Makes this incarnation later than any that the store has lost, but a peer may remember. */
   public void skipLostStarts() {
-    before = before.toBuilder().setIncarnation(before.getIncarnation() + LOST_STARTS).build();
+    stored = stored.toBuilder().setIncarnation(stored.getIncarnation() + LOST_STARTS).build();
   }
 
   public void save(long lastSnapshot) {
-    before = before.toBuilder().setLastSnapshot(lastSnapshot).build();
+    stored = stored.toBuilder().setLastSnapshot(lastSnapshot).build();
     store.put(
         StoreKey.PROCESS.key(),
-        before.toBuilder()
+        stored.toBuilder()
             .setIncarnation(incarnation())
             .setName(context.name())
             .setNonFifo(context.topology().order() == ChannelOrder.NON_FIFO)
@@ -122,24 +122,24 @@ public final class LocalProcess {
   }
 
   public long incarnation() {
-    return before.getIncarnation() + 1;
+    return stored.getIncarnation() + 1;
   }
 
   public boolean isResumed() {
-    return before.getIncarnation() > 0;
+    return stored.getIncarnation() > 0;
   }
 
   public long lastSnapshot() {
-    return before.getLastSnapshot();
+    return stored.getLastSnapshot();
   }
 
   public long epoch() {
-    return before.getEpoch();
+    return stored.getEpoch();
   }
 
   /** Returns the id of the restore attempt that started this epoch; empty in epoch 0. */
   public String epochAttempt() {
-    return before.getEpochAttempt();
+    return stored.getEpochAttempt();
   }
 
   public @Nullable SnapshotId restored() {
@@ -148,7 +148,7 @@ public final class LocalProcess {
 
   /** Returns whether this request has already led to a restore. Old requests are forgotten. */
   public boolean hasRestored(String request, SnapshotId snapshot) {
-    return before.getRestoreRequestsList().contains(storedRequest(request, snapshot));
+    return stored.getRestoreRequestsList().contains(storedRequest(request, snapshot));
   }
 
   public static String storedRequest(String request, SnapshotId snapshot) {

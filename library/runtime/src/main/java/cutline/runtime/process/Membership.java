@@ -23,7 +23,7 @@ import java.util.List;
  *   <li>An initiator accepts only parts that have exactly its own set's channels.
  * </ol>
  *
- * <p>A change rewrites nothing but the list of names. It is part of the start's first commit, so a
+ * <p>A change rewrites nothing but the list of names. It is committed with the first step, so a
  * start that fails or crashes earlier leaves the store as it was.
  */
 public final class Membership {
@@ -34,6 +34,7 @@ public final class Membership {
   private List<String> added = List.of();
   private List<String> justAdded = List.of();
   private List<String> justDropped = List.of();
+  private boolean isChanged;
 
   /**
    * Compares the configured processes with the stored ones, and accepts or refuses the change.
@@ -43,15 +44,13 @@ public final class Membership {
   Membership(NodeContext<?, ?> context, boolean isBlank) throws Store.StoreException {
     this.context = context;
     this.store = context.store();
-    SavedTopology.Builder stored = SavedTopology.newBuilder();
-    store.read(
-        StoreKey.TOPOLOGY.key(), SavedTopology.parser(), (key, saved) -> stored.mergeFrom(saved));
+    SavedTopology stored = store.get(StoreKey.TOPOLOGY.key(), SavedTopology.parser());
     added = List.copyOf(stored.getAddedList());
     if (stored.getProcessesCount() == 0) {
-      store.put(StoreKey.TOPOLOGY.key(), configured());
-    } else if (!stored.build().equals(configured())) {
+      isChanged = true;
+    } else if (!stored.equals(configured())) {
       if (!context.config().mayGrow()) {
-        throw otherTopology(stored.build());
+        throw otherTopology(stored);
       }
       change(stored.getProcessesList(), isBlank && !store.isInPlace());
     }
@@ -63,15 +62,26 @@ public final class Membership {
     justAdded = without(names, before);
     justDropped = without(before, names);
     for (String name : justDropped) {
-      drop(name, isCorrection);
+      requireDispensable(name, isCorrection);
     }
     added = isCorrection ? List.of() : without(names, without(before, added));
-    store.put(StoreKey.TOPOLOGY.key(), configured());
+    isChanged = true;
   }
 
-  private void drop(String name, boolean isCorrection) throws Store.StoreException {
-    SavedPeer.Builder peer = SavedPeer.newBuilder();
-    store.read(StoreKey.PEER.key(name), SavedPeer.parser(), (key, saved) -> peer.mergeFrom(saved));
+  /** Adds the change, if any, to the next commit, which must also have the {@link Starts}. */
+  public void save() {
+    if (isChanged) {
+      store.put(StoreKey.TOPOLOGY.key(), configured());
+    }
+    for (String name : justDropped) {
+      store.delete(StoreKey.PEER.key(name));
+      store.delete(StoreKey.DECISIONS.key(name));
+      store.deletePrefix(StoreKey.OUTBOX.key(name + " "));
+    }
+  }
+
+  private void requireDispensable(String name, boolean isCorrection) throws Store.StoreException {
+    SavedPeer peer = store.get(StoreKey.PEER.key(name), SavedPeer.parser());
     if (!peer.getOutdatedReason().isEmpty()) {
       throw missing(name, "knows that this store isn't the newest");
     } else if (!isCorrection && (!added.contains(name) || Starts.mayHaveMet(store, name))) {
@@ -79,9 +89,6 @@ public final class Membership {
     } else if (peer.getMessagesSent() > 0) {
       throw missing(name, "has messages waiting for it here");
     }
-    store.delete(StoreKey.PEER.key(name));
-    store.delete(StoreKey.DECISIONS.key(name));
-    store.deletePrefix(StoreKey.OUTBOX.key(name + " "));
   }
 
   private static Store.StoreException missing(String name, String reason) {

@@ -8,6 +8,8 @@ import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.listener.NodeListener;
 import cutline.runtime.listener.ProcessObserver;
 import cutline.runtime.listener.Warning;
+import cutline.runtime.process.status.CallAdmission;
+import cutline.runtime.process.status.Status;
 import cutline.runtime.store.Store;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

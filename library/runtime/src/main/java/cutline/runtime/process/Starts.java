@@ -36,17 +36,13 @@ public final class Starts {
     // Without a record, a peer may remember any earlier incarnation.
     context.topology().names().forEach(peer -> lastMet.put(peer, current));
     lastMet.remove(context.name());
-    store.read(
-        StoreKey.STARTS.key(),
-        SavedStarts.parser(),
-        (key, saved) -> {
-          if (saved.getIncarnation() == current.counter() - 1) {
-            for (SavedStart start : saved.getStartsList()) {
-              lastMet.replace(
-                  start.getPeer(), new Incarnation(start.getIncarnation(), start.getNonce()));
-            }
-          }
-        });
+    SavedStarts saved = store.get(StoreKey.STARTS.key(), SavedStarts.parser());
+    if (saved.getIncarnation() == current.counter() - 1) {
+      for (SavedStart start : saved.getStartsList()) {
+        lastMet.replace(start.getPeer(), new Incarnation(start.getIncarnation(), start.getNonce()));
+      }
+    }
+
     local.membership().justAdded().forEach(peer -> lastMet.put(peer, NONE));
     save();
   }
@@ -56,9 +52,7 @@ public final class Starts {
    * remember the peer, because the two commit at different moments of a handshake.
    */
   static boolean mayHaveMet(BufferedStore store, String peer) throws Store.StoreException {
-    SavedStarts.Builder all = SavedStarts.newBuilder();
-    store.read(StoreKey.STARTS.key(), SavedStarts.parser(), (key, saved) -> all.mergeFrom(saved));
-    return all.getStartsList().stream()
+    return store.get(StoreKey.STARTS.key(), SavedStarts.parser()).getStartsList().stream()
         .noneMatch(
             start -> start.getPeer().equals(peer) && start.getIncarnation() == NONE.counter());
   }

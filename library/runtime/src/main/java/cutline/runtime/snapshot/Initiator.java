@@ -20,7 +20,7 @@ import cutline.runtime.process.BufferedStore;
 import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.process.SnapshotIds;
-import cutline.runtime.process.Status;
+import cutline.runtime.process.status.Status;
 import cutline.runtime.saved.SavedInitiation;
 import cutline.runtime.saved.SavedReport;
 import cutline.runtime.store.Store;

@@ -14,7 +14,7 @@ import cutline.runtime.process.BufferedStore;
 import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.process.SnapshotIds;
-import cutline.runtime.process.Status;
+import cutline.runtime.process.status.Status;
 import cutline.runtime.saved.SavedRestore;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
@@ -122,6 +122,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
   private final LocalProcess local;
   private final PeerSet peers;
   private final SnapshotParticipant<?, ?> snapshots;
+  private final PartRecorder<?, ?> parts;
   private final Initiator<?, ?> initiator;
 
   private State state = new State.Idle();
@@ -147,6 +148,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     this.local = local;
     this.peers = peers;
     this.snapshots = snapshots;
+    this.parts = snapshots.parts();
     this.initiator = initiator;
   }
 
@@ -282,11 +284,11 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     if (disagreement != null) {
       throw new EngineRefusedException(Kind.BUSY, disagreement);
     }
-    if (snapshots.isUndecided(snapshot)) {
+    if (parts.isUndecided(snapshot)) {
       become(new State.Wanted(request, snapshot, tag, timeout, deadline));
       return;
     }
-    String reason = refusalReason(snapshot, snapshots.isComplete(snapshot));
+    String reason = refusalReason(snapshot, parts.isComplete(snapshot));
     if (reason != null) {
       throw new EngineRefusedException(Kind.NOT_FOUND, reason);
     }
@@ -365,7 +367,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
                 .setAttempt(attempt.id())
                 .setEpoch(attempt.epoch())
                 .setSnapshot(SnapshotIds.encode(attempt.snapshot()))
-                .setTag(snapshots.tag(attempt.snapshot())));
+                .setTag(parts.tag(attempt.snapshot())));
   }
 
   private static Entry.Builder voteOn(String attempt, String reason) {
@@ -427,7 +429,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
    * the restore fails.
    */
   private void resume(State.Wanted wanted, long now) {
-    if (!snapshots.isUndecided(wanted.snapshot())) {
+    if (!parts.isUndecided(wanted.snapshot())) {
       become(new State.Idle());
       try {
         begin(wanted.request(), wanted.snapshot(), wanted.tag(), wanted.timeout(), now);
@@ -457,7 +459,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     }
     String reason = refusalReason(peer, prepare, snapshot);
     if (reason == null) {
-      snapshots.markComplete(snapshot, prepare.getTag()); // The decision may never arrive.
+      parts.markComplete(snapshot, prepare.getTag()); // The decision may never arrive.
       State before = state;
       become(
           new State.Prepared(
@@ -490,13 +492,12 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     }
     // The coordinator knows that the snapshot is COMPLETE, even if this process doesn't know it
     // yet.
-    return refusalReason(
-        snapshot, snapshots.isComplete(snapshot) || snapshots.isUndecided(snapshot));
+    return refusalReason(snapshot, parts.isComplete(snapshot) || parts.isUndecided(snapshot));
   }
 
   private @Nullable String refusalReason(SnapshotId snapshot, boolean isComplete) {
-    if (!snapshots.isReadable(snapshot)) {
-      return snapshots.unreadableReason(snapshot);
+    if (!parts.isReadable(snapshot)) {
+      return parts.unreadableReason(snapshot);
     }
     if (!isComplete) {
       return "snapshot %s is not complete, so it can't be restored".formatted(snapshot);
@@ -508,7 +509,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
   }
 
   private boolean hasOtherTag(SnapshotId snapshot, int tag) {
-    return snapshots.isComplete(snapshot) && snapshots.tag(snapshot) != tag;
+    return parts.isComplete(snapshot) && parts.tag(snapshot) != tag;
   }
 
   private String otherSnapshot(SnapshotId snapshot) {

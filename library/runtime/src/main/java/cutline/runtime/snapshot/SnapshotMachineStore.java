@@ -44,15 +44,11 @@ public final class SnapshotMachineStore {
     List<MachineState.Counts> counts = new ArrayList<>();
     List<MachineState.Decisions> decisions = new ArrayList<>();
     for (String name : topology.names()) {
-      SavedPeer.Builder peer = SavedPeer.newBuilder();
-      store.read(
-          StoreKey.PEER.key(name), SavedPeer.parser(), (key, saved) -> peer.mergeFrom(saved));
+      SavedPeer peer = store.get(StoreKey.PEER.key(name), SavedPeer.parser());
+
       counts.add(new MachineState.Counts(peer.getMessagesSent(), peer.getMessagesReceived()));
-      SavedDecisions.Builder decided = SavedDecisions.newBuilder();
-      store.read(
-          StoreKey.DECISIONS.key(name),
-          SavedDecisions.parser(),
-          (key, saved) -> decided.mergeFrom(saved));
+      SavedDecisions decided = store.get(StoreKey.DECISIONS.key(name), SavedDecisions.parser());
+
       decisions.add(new MachineState.Decisions(decided.getUpTo(), decided.getAboveList()));
     }
     List<RecordingState> recordings = new ArrayList<>();

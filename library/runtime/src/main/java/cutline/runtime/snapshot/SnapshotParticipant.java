@@ -323,7 +323,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
       events.report(new ProcessEvent.SnapshotFailed<>(id, status + ": " + decision.getReason()));
     }
     if (status == SnapshotStatus.COMPLETE) {
-      markComplete(id, decision.getTag());
+      recorder.markComplete(id, decision.getTag());
     }
     Set<SnapshotId> over = new TreeSet<>(machine.decided(id));
     over.add(id);
@@ -333,11 +333,11 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   /** Returns the snapshots that this process has initiated and still knows to be COMPLETE. */
   List<CompleteSnapshot> ownResults() {
     return recorder.ids().stream()
-        .filter(id -> id.initiator().equals(context.name()) && isComplete(id))
+        .filter(id -> id.initiator().equals(context.name()) && recorder.isComplete(id))
         .map(id ->
             CompleteSnapshot.newBuilder()
                 .setSnapshot(SnapshotIds.encode(id))
-                .setTag(tag(id))
+                .setTag(recorder.tag(id))
                 .build())
         .toList();
   }
@@ -348,7 +348,9 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
    */
   void decideEarlierEpochs(String initiator, List<CompleteSnapshot> results) {
     for (SnapshotId id : recorder.ids()) {
-      if (id.initiator().equals(initiator) && isUndecided(id) && machine.recording(id) == null) {
+      if (id.initiator().equals(initiator)
+          && recorder.isUndecided(id)
+          && machine.recording(id) == null) {
         decideFromList(id, results);
       }
     }
@@ -358,7 +360,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   private void decideFromList(SnapshotId id, List<CompleteSnapshot> results) {
     results.stream()
         .filter(result -> result.getSnapshot().equals(SnapshotIds.encode(id)))
-        .forEach(result -> markComplete(id, result.getTag()));
+        .forEach(result -> recorder.markComplete(id, result.getTag()));
     forget(id);
   }
 
@@ -410,37 +412,11 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     }
   }
 
-  boolean isReadable(SnapshotId id) {
-    return recorder.isReadable(id);
+  PartRecorder<S, M> parts() {
+    return recorder;
   }
 
-  String unreadableReason(SnapshotId id) {
-    return recorder.unreadableReason(id);
-  }
-
-  /**
-   * Returns whether this process still has its part of a snapshot, and knows that the snapshot is
-   * COMPLETE.
-   */
-  boolean isComplete(SnapshotId id) {
-    return recorder.isComplete(id);
-  }
-
-  void markComplete(SnapshotId id, int tag) {
-    recorder.markComplete(id, tag);
-  }
-
-  /** Returns the tag of a snapshot that {@link #isComplete}. */
-  int tag(SnapshotId id) {
-    return recorder.tag(id);
-  }
-
-  /** Returns whether this process has finished its part but doesn't know the decision yet. */
-  boolean isUndecided(SnapshotId id) {
-    return recorder.isUndecided(id);
-  }
-
-  public boolean isKept(SnapshotId id) {
+  boolean isKept(SnapshotId id) {
     return cuts.has(id) || recorder.hadNoEntries(id);
   }
 
@@ -451,9 +427,12 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   public List<TaggedId> restorable() {
     return recorder.ids().stream()
-        .filter(
-            id -> isComplete(id) && isKept(id) && isReadable(id) && peers.disagreement() == null)
-        .map(id -> new TaggedId(tag(id), id))
+        .filter(id ->
+            recorder.isComplete(id)
+                && isKept(id)
+                && recorder.isReadable(id)
+                && peers.disagreement() == null)
+        .map(id -> new TaggedId(recorder.tag(id), id))
         .toList();
   }
 

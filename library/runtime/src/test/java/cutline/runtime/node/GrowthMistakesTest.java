@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.core.SnapshotId;
 import cutline.runtime.store.Store;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Growth lets no wrong store in, and loses no process. The founders are B, D and F. */
 class GrowthMistakesTest {
@@ -90,6 +92,44 @@ class GrowthMistakesTest {
       assertThat(system.start(name, NEW).isUp(name)).isTrue();
     }
     system.pay("B", "E").run(1).roll("E", NEW).finish(NEW);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", OLD})
+  void aNewcomerThatHasRunAloneNeitherJoinsNorStopsAnybody(String filled)
+      throws Store.StoreException {
+    system.fill(filled).found().roll("E", "E");
+    assertThat(system.restore("E", system.snapshot("E"))).isEmpty();
+    system.roll("EBDF", NEW).run(6);
+    assertThat(system.connected("E")).isEmpty();
+    assertThat(Rollout.names(OLD)).allMatch(system::isUp);
+    assertThat(system.told.warnings)
+        .anyMatch(line -> line.endsWith("start the new node on a new store"));
+    system.stop("E").stores.remove("E");
+    system.roll("E", NEW).finish(NEW);
+  }
+
+  @Test
+  void twoSystemsWithTheSameNameDontMerge() {
+    system.roll("B", "B").roll("DF", "DF").roll(OLD, OLD).run(6);
+    assertThat(system.connected("B")).isEmpty();
+  }
+
+  @Test
+  void aNewcomersFalseObjectionEndsWithItsStore() {
+    FragileStore real = system.roll("B", "B").restoreOnce().stop("B").store("B");
+    system.stores.remove("B");
+    system.roll("EB", "BE").stop("B").stores.put("B", real);
+    assertThat(system.roll("B", "BE").isUp("B")).isFalse();
+    system.stop("E").stores.remove("E");
+    assertThat(system.roll("EB", "BE").isUp("B")).isTrue();
+  }
+
+  @Test
+  void anEmptyStoreClosesNoGateInASystemThatHasStartedFromASnapshot() throws Store.StoreException {
+    system.fill(OLD).found().roll("EBDF", NEW).stop("E").stores.remove("E");
+    assertThat(system.roll("E", NEW).run(6).isUp("E")).isFalse();
+    assertThat(Rollout.names(OLD)).allMatch(system::isUp);
   }
 
   @Test

@@ -35,7 +35,7 @@ class GrowthTest {
   void oldProcessesNeverWaitForANewcomerThatKnowsNeitherOriginNorEpoch(String fresh, String order)
       throws Store.StoreException {
     system.fill(OLD).found().restoreOnce();
-    for (String name : order.split("")) {
+    for (String name : order.chars().mapToObj(Character::toString).toList()) {
       assertThat(system.running.containsKey(fresh) && system.isUp(fresh)).isFalse();
       system.start(name, OLD + fresh);
       if (!name.equals(fresh)) {
@@ -91,8 +91,8 @@ class GrowthTest {
   void aWaitingNewcomerAndThePeerThatLacksItSayWhatToDo() {
     system.found().roll("EBD", "BDEF").run(10);
     assertThat(system.told.warnings)
-        .anyMatch(
-            line -> line.startsWith("E is waiting for F (doesn't have E among its peers yet)"))
+        .anyMatch(line ->
+            line.startsWith("E is waiting for F (running without E as a peer). All nodes need"))
         .anyMatch(line ->
             line.endsWith("E is not a peer of F yet: to add it, restart F with the new peers"));
   }

@@ -1,4 +1,4 @@
-package cutline.runtime.process;
+package cutline.runtime.process.status;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.EngineRefusedException;
@@ -36,7 +36,8 @@ public final class CallAdmission {
   /** Why the process accepts no more calls, in a sentence; {@code null} while it does. */
   private final AtomicReference<@Nullable String> stopReason = new AtomicReference<>();
 
-  CallAdmission(Status status, Store store) {
+  /** Decides for the process that has this status and this store. */
+  public CallAdmission(Status status, Store store) {
     this.status = status;
     this.store = store;
   }

@@ -1,4 +1,4 @@
-package cutline.runtime.process;
+package cutline.runtime.process.status;
 
 import cutline.core.SnapshotId;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +25,10 @@ public final class Status {
   private String reason = "";
   private @Nullable SnapshotId restoring;
 
+  /** Creates the status of a process that has no peers to wait for. */
+  public Status() {}
+
+  /** Returns the present state. Only the process's own thread may ask. */
   public State state() {
     return byPeers == State.RUNNING && restoring != null ? State.RESTORING : byPeers;
   }
@@ -50,6 +54,7 @@ public final class Status {
     return restoring;
   }
 
+  /** Notes that the process has agreed to a restore; {@code null} once that is over. */
   public void setRestoring(@Nullable SnapshotId snapshot) {
     restoring = snapshot;
   }
