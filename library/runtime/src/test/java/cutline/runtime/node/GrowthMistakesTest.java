@@ -106,12 +106,14 @@ class GrowthMistakesTest {
     assertThat(system.told.warnings)
         .anyMatch(line -> line.endsWith("start the new node on a new store"));
     system.stop("E").stores.remove("E");
+    system.told.decisions.clear();
     system.roll("E", NEW).finish(NEW);
   }
 
   @Test
   void twoSystemsWithTheSameNameDontMerge() {
-    system.roll("B", "B").roll("DF", "DF").roll(OLD, OLD).run(6);
+    assertThat(system.roll("B", "B").roll("DF", "DF").connected("D")).isEqualTo("F");
+    system.roll(OLD, OLD).run(6);
     assertThat(system.connected("B")).isEmpty();
   }
 

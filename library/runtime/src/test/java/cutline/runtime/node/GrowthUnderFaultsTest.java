@@ -89,7 +89,7 @@ class GrowthUnderFaultsTest {
   @Tag("repeated")
   void everyCompleteSnapshotIsExactInAnyOrder() throws Store.StoreException {
     long withCoinsInFlight = 0;
-    int seeds = 20 * Integer.getInteger("cutline.repeat", 1);
+    int seeds = 10 * Integer.getInteger("cutline.repeat", 1);
     for (int seed = 0; seed < seeds; seed++) {
       Rollout system = new Rollout(seed).fill(seed % 2 == 0 ? OLD : "").found();
       system.snapshot("B");

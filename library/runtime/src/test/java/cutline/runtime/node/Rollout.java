@@ -104,6 +104,7 @@ final class Rollout {
           new Engine<>(config, purse, codec, store(name), network.transport(name), told, now);
       running.put(name, new Running(engine, purse, set));
       network.listen(name, Endpoint.of(engine));
+      engine.post(_ -> {}); // A driver always takes a first step.
       return "";
     } catch (FragileStore.Crash e) {
       return tryStart(name, set);
