@@ -56,7 +56,8 @@ module cutline.runtime {
       cutline.simulation,
       cutline.testkit;
   exports cutline.runtime.process.status to
-      cutline.api;
+      cutline.api,
+      cutline.testkit;
   exports cutline.runtime.store to
       cutline.api,
       cutline.bank,
