@@ -46,13 +46,27 @@ public final class Watchdog implements AutoCloseable {
 
   /** Starts the pulse to the store, which a process needs even while it loads its state. */
   public Watchdog(String name, Store store, Duration hangTimeout, System.Logger log) {
+    this(
+        name,
+        store,
+        hangTimeout,
+        log,
+        Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("watchdog " + name).daemon().factory()));
+  }
+
+  /** Lets a test decide when the watchdog looks. */
+  Watchdog(
+      String name,
+      Store store,
+      Duration hangTimeout,
+      System.Logger log,
+      ScheduledExecutorService thread) {
     this.name = name;
     this.store = store;
     this.hangTimeout = hangTimeout;
     this.log = log;
-    thread =
-        Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("watchdog " + name).daemon().factory());
+    this.thread = thread;
     long interval = LOOK_INTERVAL.toMillis();
     var unused = thread.scheduleWithFixedDelay(this::look, 0, interval, TimeUnit.MILLISECONDS);
   }

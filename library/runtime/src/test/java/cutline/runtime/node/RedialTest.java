@@ -7,6 +7,7 @@ import cutline.runtime.channel.Link;
 import cutline.runtime.network.DialFailure;
 import cutline.runtime.wire.Refusal.Code;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RedialTest extends HandshakeFixture {
@@ -37,6 +38,17 @@ class RedialTest extends HandshakeFixture {
       wait = Math.min(2 * wait, Link.MAX_REDIAL_DELAY);
     }
     assertThat(b.told.warnings).containsExactly("B cannot reach C: connection refused");
+  }
+
+  @Test
+  void onlyTheLastFourReasonsAreRemembered() {
+    for (String reason : List.of("1", "2", "3", "4", "1", "5", "1")) {
+      b.takeDial("C").failed(DialFailure.absent(reason));
+      b.step().after(Link.MAX_REDIAL_DELAY);
+    }
+    assertThat(b.told.warnings)
+        .map(warning -> warning.replace("B cannot reach C: ", ""))
+        .containsExactly("1", "2", "3", "4", "5", "1");
   }
 
   @Test

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
 import cutline.runtime.channel.Link;
-import cutline.runtime.channel.Trust;
 import cutline.runtime.network.DialFailure;
 import cutline.runtime.store.Batch;
 import cutline.runtime.store.StoreKey;
@@ -154,7 +153,7 @@ class VouchingTest {
     CompletableFuture<String> request = b.beginRequest();
     vouches(other(peer));
     isDown(peer);
-    b.after(Trust.WAIT_TIMEOUT - 1);
+    b.after(Duration.ofSeconds(10).minusNanos(1));
     assertThat(request).isNotDone();
     b.after(1);
     assertThat(request.getNow("waiting"))
@@ -175,7 +174,7 @@ class VouchingTest {
   @Test
   void nobodyIsAdvisedToTrustAnEmptyStore() {
     start(new FragileStore().moved());
-    b.after(Trust.WAIT_TIMEOUT);
+    b.after(Duration.ofSeconds(10));
     assertThat(b.told.warnings).singleElement().asString().endsWith("check the store's location");
   }
 

@@ -1,0 +1,100 @@
+package cutline.runtime.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class WatchdogTest {
+
+  /** Runs the watchdog's looks only when the test asks for them. */
+  private static final class Looks extends ScheduledThreadPoolExecutor {
+    private Runnable look = () -> {};
+
+    Looks() {
+      super(1);
+    }
+
+    @Override
+    public ScheduledFuture<?> scheduleWithFixedDelay(
+        Runnable task, long first, long interval, TimeUnit unit) {
+      look = task;
+      return schedule(() -> {}, 0, unit);
+    }
+
+    void run(int times) {
+      for (int i = 0; i < times; i++) {
+        look.run();
+      }
+    }
+  }
+
+  /** A store that another process has taken over. */
+  private static final class LostStore implements Store {
+    int pulses;
+
+    @Override
+    public void pulse() {
+      pulses++;
+    }
+
+    @Override
+    public void checkOwner() throws StoreException {
+      throw new StoreException("it has been replaced");
+    }
+
+    @Override
+    public void commit(Batch batch) {}
+
+    @Override
+    public void scan(String prefix, BiConsumer<String, byte[]> visitor) {}
+
+    @Override
+    public void close() {}
+  }
+
+  private final Looks looks = new Looks();
+  private final LostStore store = new LostStore();
+  private final List<String> stopReasons = new ArrayList<>();
+
+  @AutoClose
+  private final Watchdog watchdog =
+      new Watchdog("B", store, Duration.ofSeconds(2), System.getLogger("watchdog"), looks);
+
+  @BeforeEach
+  void beginWorkThatNeverEnds() {
+    watchdog.attach(NodeUnderTest.named("B").engine, stopReasons::add);
+    watchdog.progress().beginOwnWork();
+    looks.run(1);
+  }
+
+  @Test
+  void thePulseStopsAtTheHangTimeout() {
+    looks.run(3);
+    assertThat(watchdog.isHung()).isFalse();
+    assertThat(store.pulses).isEqualTo(4);
+    looks.run(1);
+    assertThat(watchdog.isHung()).isTrue();
+    assertThat(store.pulses).isEqualTo(4);
+  }
+
+  @Test
+  void aSilentProcessFindsOutAfterThirtyLooksThatItHasBeenReplaced() {
+    looks.run(4);
+    assertThat(watchdog.isSilent()).isTrue();
+    looks.run(29);
+    assertThat(stopReasons).isEmpty();
+    looks.run(1);
+    assertThat(stopReasons).containsExactly("B stops: it has been replaced");
+  }
+}
