@@ -2,7 +2,9 @@ package cutline.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.core.ChannelOrder;
 import cutline.netty.ConnectionLimits;
+import cutline.runtime.memory.MemoryNetwork;
 import cutline.runtime.network.Connection;
 import cutline.runtime.network.DialFailure;
 import cutline.runtime.network.Network;
@@ -15,13 +17,18 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PeerAddressesTest {
 
@@ -38,6 +45,37 @@ class PeerAddressesTest {
       PeerAddresses.parse("B", String.join(",", addresses));
   private PeerAddresses transport =
       new PeerAddresses(network, Map.of("B", parsed), PeerAddresses::resolve);
+
+  /** Finds B at every address, without a socket. */
+  private final class OpenNetwork implements Network {
+    final List<String> dialed = new CopyOnWriteArrayList<>();
+
+    @Override
+    public void dial(InetSocketAddress address, Transport.Dialer dialer) {
+      dialed.add(address.getHostString());
+      MemoryNetwork memory = new MemoryNetwork();
+      memory.listen("B", Endpoint.forPeers());
+      memory.transport("A").dial("B", dialer);
+    }
+
+    @Override
+    public ChannelOrder order() {
+      return ChannelOrder.FIFO;
+    }
+
+    @Override
+    public Server listen(InetSocketAddress bind, Transport.Acceptor acceptor) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ScheduledExecutorService executor() {
+      return network.executor();
+    }
+
+    @Override
+    public void close() {}
+  }
 
   private void listen(int index) throws IOException {
     network.listen(
@@ -98,6 +136,26 @@ class PeerAddressesTest {
     listen(2);
     assertThat(dial()).isEqualTo(addresses.get(2));
     assertThat(transport.addresses("B")).isEqualTo(3);
+  }
+
+  /** A past winner starts after a new address, unless it has been forgotten. */
+  @ParameterizedTest
+  @CsvSource({"32, new", "33, host1"})
+  void onlyTheLast32WinnersAreRemembered(int winners, String firstDialed) {
+    OpenNetwork open = new OpenNetwork();
+    List<InetSocketAddress> resolved = new ArrayList<>();
+    transport =
+        new PeerAddresses(
+            open, Map.of("B", PeerAddresses.parse("B", "all:1")), _ -> List.copyOf(resolved));
+    for (int host = 1; host <= winners; host++) {
+      resolved.addAll(PeerAddresses.parse("B", "host" + host + ":1"));
+      dial();
+      resolved.clear();
+    }
+    open.dialed.clear();
+    resolved.addAll(PeerAddresses.parse("B", "host1:1,new:1"));
+    dial();
+    assertThat(open.dialed).startsWith(firstDialed);
   }
 
   @Test
