@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.bank.domain.BankSnapshot;
 import cutline.console.lesson.Lessons;
 import cutline.console.lesson.Scenario;
+import cutline.core.SnapshotId;
+import cutline.core.SnapshotResult;
 import cutline.simulation.scenario.Delays;
 import cutline.simulation.scenario.ScenarioRun;
 import cutline.trace.Collector;
@@ -131,6 +133,36 @@ class SnapshotTrackTest {
       }
     }
     assertThat(statuses).containsOnly("COMPLETE", "UNPROVEN");
+  }
+
+  private static BankSnapshot numbered(BankSnapshot result, int number) {
+    var parts = result.snapshot();
+    return new BankSnapshot(
+        new SnapshotResult<>(
+            new SnapshotId("A", 1, number),
+            parts.initiator(),
+            parts.status(),
+            parts.reason(),
+            parts.states(),
+            parts.channels(),
+            parts.markers()),
+        result.expected(),
+        result.startedAt(),
+        result.took(),
+        result.tag());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"256, true", "257, false"})
+  void onlyTheLast256ResultsWaitForTheirEvents(int results, boolean isFirstKept) throws Exception {
+    Run run = run("marker-rules");
+    WatchedLog log = WatchedLog.live(INFO, LogShape.of(run.log()));
+    for (int number = 1; number <= results; number++) {
+      log.decided(numbered(run.result(), number));
+    }
+    var bank = new Collector(run.log().processes(), run.log().header().order(), 10, log::add);
+    bank.take(new LocalEvent("A", 1, new EventDetails.RecordState(ID, 10L)));
+    assertThat(log.snapshots(1, List::getFirst).isComplete()).isEqualTo(isFirstKept);
   }
 
   @Test
