@@ -1,10 +1,16 @@
 package cutline.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import cutline.cli.command.ExitCode;
+import cutline.cli.testing.SocketBank;
+import cutline.runtime.store.Batch;
+import cutline.runtime.store.Store;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -13,6 +19,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientPromptTest {
+
+  /** An empty store, whose client must wait until all others have vouched for it. */
+  private static final class NewStore implements Store {
+    @Override
+    public boolean isInPlace() {
+      return false;
+    }
+
+    @Override
+    public void commit(Batch batch) {}
+
+    @Override
+    public void scan(String prefix, BiConsumer<String, byte[]> visitor) {}
+
+    @Override
+    public void close() {}
+  }
 
   private MemoryClients clients;
 
@@ -142,6 +165,21 @@ class ClientPromptTest {
     assertThat(remarks("transfer 3 5"))
         .containsExactly("Client 3 is offline and can't receive money now");
     assertThat(answers("balance")).containsExactly("Client 1: $1,000");
+  }
+
+  @Test
+  void aTransferThatWaitsForAClientNamesIt() throws Exception {
+    try (MemoryClients some = new MemoryClients(new NewStore(), Duration.ofSeconds(30))) {
+      Thread.ofPlatform()
+          .daemon()
+          .start(
+              new FutureTask<>(() -> {
+                some.type("transfer 2 5");
+                return true;
+              }));
+      assertThat(await().atMost(SocketBank.TIMEOUT).until(some::remarks, lines -> !lines.isEmpty()))
+          .startsWith("The transfer is waiting for Client 2, Client 3");
+    }
   }
 
   @Test

@@ -17,6 +17,7 @@ import cutline.operations.member.ClientLog;
 import cutline.operations.member.StoreLocation;
 import cutline.runtime.memory.MemoryNetwork;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.store.Store;
 import cutline.runtime.time.Ticker;
 import java.time.Clock;
 import java.time.Duration;
@@ -53,12 +54,17 @@ final class MemoryClients implements AutoCloseable {
   private final Client first;
 
   MemoryClients(Duration timeout, String... others) throws Exception {
+    this(new MemoryStore(), timeout, others);
+  }
+
+  /** {@code store} is the store of client 1. */
+  MemoryClients(Store store, Duration timeout, String... others) throws Exception {
     List<Member> members = new ArrayList<>();
     for (String id : List.of("1", "2", "3")) {
       members.add(new Member(id, "memory", 9100 + members.size() + 1));
     }
     bank = BankDefinition.ofClients(members, List.of(1_000L, 1_000L, 1_000L), STILL);
-    first = start("1", logged);
+    first = start("1", store, logged);
     prompt = new ClientPrompt(first, timeout, SnapshotArchiver.NONE, new RecordingIo());
     for (String other : others) {
       start(other);
@@ -66,11 +72,11 @@ final class MemoryClients implements AutoCloseable {
   }
 
   void start(String id) throws Exception {
-    start(id, new ConcurrentLinkedQueue<>());
+    start(id, new MemoryStore(), new ConcurrentLinkedQueue<>());
     awaitPeer(id, true);
   }
 
-  private Client start(String id, Queue<String> log) throws Exception {
+  private Client start(String id, Store store, Queue<String> log) throws Exception {
     Client process =
         new Client(
             id,
@@ -78,7 +84,7 @@ final class MemoryClients implements AutoCloseable {
             new MemberEnvironment(
                 _ -> network.transport(id),
                 ChannelOrder.FIFO,
-                new MemoryStore(),
+                store,
                 Ticker.system(),
                 Clock.systemUTC(),
                 executor,
@@ -130,8 +136,10 @@ final class MemoryClients implements AutoCloseable {
   }
 
   private static List<String> take(Queue<String> lines) {
-    List<String> all = new ArrayList<>(lines);
-    lines.clear();
+    List<String> all = new ArrayList<>();
+    for (String line = lines.poll(); line != null; line = lines.poll()) {
+      all.add(line);
+    }
     return all;
   }
 
