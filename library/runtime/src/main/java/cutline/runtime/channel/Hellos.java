@@ -1,7 +1,5 @@
 package cutline.runtime.channel;
 
-import cutline.runtime.NodeConfig;
-import cutline.runtime.SystemName;
 import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.listener.Warning;
 import cutline.runtime.network.DialFailure;
@@ -107,108 +105,39 @@ public final class Hellos {
     context.afterCommit(session::close);
   }
 
+  private Introduction introduction(Hello hello) {
+    return new Introduction(context, local, hello, peerNamed(hello.getFrom()));
+  }
+
   /**
-   * Lets a blank process join the system of a peer that has added it. Call this before anything
-   * else looks at the hello. A founder is never invited, so it can't get in on a store that is
-   * empty by mistake.
+   * Lets a blank process join the sender's system. Call this before anything else reads the hello.
    */
   void acceptInvitation(Hello hello) {
-    boolean isInvited =
-        local.isBlank()
-            && hello.getInvites()
-            && hello.getTo().equals(context.name())
-            && peerNamed(hello.getFrom()) != null
-            && SystemName.differOnlyInOrigin(hello.getSystem(), local.system());
-    if (isInvited
-        && (!hello.getSystem().equals(local.system()) || hello.getEpoch() > local.epoch())) {
+    boolean isBehind =
+        !hello.getSystem().equals(local.system()) || hello.getEpoch() > local.epoch();
+    if (isBehind && introduction(hello).isInvitation()) {
       local.join(hello);
       peers.forEach(peer -> peer.link().abandonHandshake());
     }
   }
 
-  /** Returns whether one of the two processes is blank, and may still be invited by somebody. */
-  private boolean isJoining(Hello hello, @Nullable Peer peer) {
-    return hello.getBlank()
-        ? local.isBlank() || peer == null || peer.isNewcomer()
-        : local.isBlank() && hello.getInvites();
-  }
-
   /** Returns the peer that has sent this hello. Refuses anybody else, and returns {@code null}. */
   @Nullable Peer admit(Session session, Hello hello, long now) {
-    Peer peer = peerNamed(hello.getFrom());
-    boolean isUnlisted =
-        context.topology().index(hello.getFrom()) < 0 && hello.getTo().equals(context.name());
-    if (isUnlisted && context.config().mayGrow() && isSameSystem(hello, peer)) {
-      String reason =
-          "%1$s is not a peer of %2$s yet: to add it, restart %2$s with the new peers"
-              .formatted(Untrusted.line(hello.getFrom()), context.name());
-      refuseAndWarn(session, hello, refusal(Refusal.Code.NOT_A_PEER, reason));
-      return null;
-    }
-    String reason = wrongIdentity(session, hello, peer);
+    Introduction sender = introduction(hello);
+    Peer peer = sender.peer();
+    String reason = sender.whyRefused(session.dialed());
     if (reason == null) {
       if (peer != null && !peer.isConnected()) {
         peers.heardOfProcesses(peer, hello);
       }
       return peer;
     }
-    boolean isStray = isStray(hello, peer);
-    if (isStray && peer != null) {
+    if (peer != null && sender.isStray()) {
       trust.sawStray(peer, now);
     }
-    refuseAndWarn(
-        session, hello, refusal(Refusal.Code.WRONG_IDENTITY, reason).setOtherSystem(isStray));
+    Refusal.Code code = sender.isUnlisted() ? Refusal.Code.NOT_A_PEER : Refusal.Code.WRONG_IDENTITY;
+    refuseAndWarn(session, hello, refusal(code, reason).setOtherSystem(sender.isStray()));
     return null;
-  }
-
-  /**
-   * Returns whether a hello shows that another system has replaced this one, or the reverse. A
-   * process that a peer has just added shows no such thing, and neither does a store that is empty.
-   */
-  private boolean isStray(Hello hello, @Nullable Peer peer) {
-    boolean isEmptyStore =
-        (hello.getBlank() || local.isBlank())
-            && SystemName.differOnlyInOrigin(hello.getSystem(), local.system());
-    return !hello.getSystem().equals(local.system())
-        && hello.getTo().equals(context.name())
-        && !isEmptyStore
-        && !isJoining(hello, peer)
-        && !isMerger(hello, peer);
-  }
-
-  /** A real newcomer has the old processes as its founders, so it never invites one. */
-  private static boolean isMerger(Hello hello, @Nullable Peer peer) {
-    return peer != null && peer.isNewcomer() && hello.getInvites();
-  }
-
-  private boolean isSameSystem(Hello hello, @Nullable Peer peer) {
-    return isJoining(hello, peer)
-        ? SystemName.differOnlyInOrigin(hello.getSystem(), local.system())
-        : hello.getSystem().equals(local.system());
-  }
-
-  private @Nullable String wrongIdentity(Session session, Hello hello, @Nullable Peer peer) {
-    NodeConfig config = context.config();
-    String from = Untrusted.line(hello.getFrom());
-    String dialed = session.dialed();
-    if (isMerger(hello, peer)) {
-      return "each of them has already run without the other: start the new node on a new store";
-    } else if (!isSameSystem(hello, peer)) {
-      return "they belong to different systems (%s belongs to %s, %s belongs to %s)"
-          .formatted(from, Untrusted.line(hello.getSystem()), config.name(), local.system());
-    } else if (!hello.getTo().equals(config.name())) {
-      return "it is looking for %s, but this is %s"
-          .formatted(Untrusted.line(hello.getTo()), config.name());
-    } else if (hello.getQuestion() && hello.getFrom().equals(config.name())) {
-      return "a second process was started as %s, with another store".formatted(from);
-    } else if (peer == null) {
-      return "%s is not a peer of %s".formatted(from, config.name());
-    } else if (dialed == null && !hello.getQuestion() && peer.link().dials()) {
-      return "%s connects to %s, not the other way around".formatted(config.name(), from);
-    } else if (dialed != null && !dialed.equals(hello.getFrom())) {
-      return "it is %s, but %s was expected".formatted(from, dialed);
-    }
-    return hello.getIncarnation() < 1 ? "it names no incarnation" : null;
   }
 
   /** Compares a peer's hello with this process's store, and learns of a restore from it. */
