@@ -12,7 +12,10 @@ public final class StepClock {
   /** How long a step should take, in nanoseconds. */
   public static final long TARGET = Duration.ofMillis(10).toNanos();
 
+  /** How long one kind of work may take in a step, however little of it is done. */
   public static final long LIMIT = Duration.ofMillis(100).toNanos();
+
+  /** A step that takes longer than this can make a handshake time out. */
   public static final long VERY_SLOW = Duration.ofSeconds(1).toNanos();
 
   private final LongSupplier elapsed;
