@@ -120,12 +120,15 @@ enum Fault {
   }
 
   /**
-   * The victim dies when it undoes a call that the restore has refused, or when it is restored. The
-   * restore may then succeed or fail, but must do so at all nodes.
+   * The victim dies when the restore makes it refuse a call, or when it is restored. The restore
+   * may then succeed or fail, but must do so at all nodes.
    */
   private static void dieInRestore(Drill drill, TellerProcess victim, TellerProcess coordinator)
       throws Exception {
     long start = System.nanoTime();
+    for (String node : Teller.NODES) {
+      assertThat(drill.owner(node).ask("clear")).isEqualTo("done");
+    }
     String checkpoint = coordinator.ask("checkpoint");
     for (String node : Teller.NODES) {
       assertThat(drill.owner(node).ask("fill 1")).isEqualTo("done");

@@ -62,6 +62,9 @@ public final class Teller implements Application<Teller.State, Teller.Payment> {
   /** Runs whenever the state is loaded, restored or undone. */
   private volatile Runnable onRestore = () -> {};
 
+  /** Runs when a restore has made the node refuse a call. */
+  private volatile Runnable onBusy = () -> {};
+
   @Override
   public void deliver(String from, Payment payment, Context<Payment> context) {
     state = new State(state.balance() + 1, state.payments());
@@ -182,6 +185,9 @@ public final class Teller implements Application<Teller.State, Teller.Payment> {
               "%s %s %d %d %s\n"
                   .formatted(
                       name, call, start, System.nanoTime(), failure == null ? value : outcome));
+          if (outcome.equals("BUSY")) {
+            onBusy.run();
+          }
         });
   }
 
@@ -221,7 +227,10 @@ public final class Teller implements Application<Teller.State, Teller.Payment> {
       case "unfill" -> {
         return node.call((_, context) -> filler(context).remove("0") != null).join();
       }
-      case "dieInRestore" -> onRestore = () -> Runtime.getRuntime().halt(1);
+      case "dieInRestore" -> {
+        onRestore = () -> Runtime.getRuntime().halt(1);
+        onBusy = onRestore;
+      }
       case "checkpoint" -> {
         return node.checkpoint(TIMEOUT).join();
       }
