@@ -50,6 +50,17 @@ class GrowthTest {
   }
 
   @Test
+  void aReplyToANameThatIsStillUnknownWaitsForTheRestart() {
+    system.found().habit = (purse, _, _, sender) -> purse.pay("E", 1, 0, sender);
+    system.roll("F", OLD).pay("D", "F").run(1);
+    assertThat(system.access("F").blockedMessages()).hasSize(1);
+    system.roll("F", "BDEF").habit = Purse.Habit.KEEP;
+    assertThat(system.access("F").blockedMessages()).isEmpty();
+    system.roll("BDE", "BDEF");
+    assertThat(system.get("E").purse().capture().balance()).isEqualTo(1);
+  }
+
+  @Test
   void aSingleProcessGrows() {
     system.roll("B", "B").snapshot("B");
     system.roll("BE", "BE").pay("B", "E").run(1).snapshot("E");

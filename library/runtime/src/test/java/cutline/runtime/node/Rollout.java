@@ -54,6 +54,9 @@ final class Rollout {
 
   String system = "bank";
 
+  /** What the processes that start from now on do with the coins that they receive. */
+  Purse.Habit habit = Purse.Habit.KEEP;
+
   private final MemoryNetwork network = new MemoryNetwork();
   private final PurseCodec codec = new PurseCodec(0);
   private long now;
@@ -98,7 +101,7 @@ final class Rollout {
     stop(name);
     Topology topology = Topology.complete(names(set), ChannelOrder.FIFO);
     NodeConfig config = NodeConfig.of(system, name, topology, random::nextLong).growing();
-    Purse purse = new Purse(OLD.contains(name) ? SHARE : 0, Purse.Habit.KEEP);
+    Purse purse = new Purse(OLD.contains(name) ? SHARE : 0, habit);
     try {
       Engine<State, Coins> engine =
           new Engine<>(config, purse, codec, store(name), network.transport(name), told, now);
