@@ -57,6 +57,8 @@ module cutline.runtime {
       cutline.testkit;
   exports cutline.runtime.process.status to
       cutline.api,
+      cutline.bank,
+      cutline.simulation,
       cutline.testkit;
   exports cutline.runtime.store to
       cutline.api,

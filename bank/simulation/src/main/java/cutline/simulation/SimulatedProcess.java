@@ -14,6 +14,7 @@ import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.listener.OpenSnapshot;
 import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Store;
 import cutline.simulation.plan.Operation;
 import cutline.trace.EventDetails;
@@ -348,10 +349,12 @@ final class SimulatedProcess implements BugInjector.Site {
   CompletableFuture<Boolean> request(Consumer<NodeAccess<TracedState, TracedTransfer>> action) {
     CompletableFuture<Boolean> isConfirmed =
         engine()
-            .request(own -> {
-              action.accept(own);
-              return true;
-            });
+            .call(
+                Need.CURRENT_STATE,
+                own -> {
+                  action.accept(own);
+                  return true;
+                });
     wake();
     return isConfirmed.exceptionally(failure -> {
       if (!(failure instanceof EngineRefusedException || failure instanceof TracedBranch.Thrown)) {

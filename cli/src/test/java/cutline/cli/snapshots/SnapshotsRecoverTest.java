@@ -19,6 +19,7 @@ import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeDriver;
 import cutline.runtime.node.StoredProcess;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.time.Ticker;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -114,7 +115,9 @@ class SnapshotsRecoverTest {
     while (!heard.isDone()) {
       engines
           .getLast()
-          .call(access -> access.openSnapshots().isEmpty() && access.part(taken.join()).isPresent())
+          .call(
+              Need.NOTHING,
+              access -> access.openSnapshots().isEmpty() && access.part(taken.join()).isPresent())
           .thenAccept(isOver -> {
             if (isOver) {
               heard.complete(null);

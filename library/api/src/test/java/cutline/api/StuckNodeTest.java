@@ -57,6 +57,9 @@ class StuckNodeTest {
 
     @Override
     public String capture() {
+      if (text.equals("too deep")) {
+        overflow();
+      }
       return text;
     }
 
@@ -154,6 +157,14 @@ class StuckNodeTest {
     b.retry(blocked().messageId()).join();
     eventually(() -> text().equals("1!2"));
     assertThat(attempts).hasValue(3);
+  }
+
+  /** A caller would repeat a refused call, and so stop the successor, too. */
+  @Test
+  void aCallWhoseStateHasStoppedTheNodeIsNotReportedAsRefused() {
+    assertThatThrownBy(b.run((diary, _) -> diary.text = "too deep")::join)
+        .hasCauseInstanceOf(OutcomeUnknownException.class);
+    awaitError();
   }
 
   @Test

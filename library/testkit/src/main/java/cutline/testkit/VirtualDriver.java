@@ -24,6 +24,7 @@ import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
 import cutline.runtime.node.StoredProcess;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -213,7 +214,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
   /** Only a newcomer must wait for its peers, because the kit never loses or copies a store. */
   private <T extends @Nullable Object> CompletableFuture<T> enqueue(
       Function<NodeAccess<S, M>, T> action) {
-    return owner.hasNewStore ? engine.request(action) : engine.call(action);
+    return engine.call(owner.hasNewStore ? Need.CURRENT_STATE : Need.NOTHING, action);
   }
 
   <T extends @Nullable Object> T call(String event, BiFunction<A, Context<M>, T> action) {

@@ -24,6 +24,7 @@ import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
 import cutline.runtime.node.NodeDriver;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Store;
 import java.time.Duration;
 import java.time.Instant;
@@ -146,14 +147,14 @@ public final class MemberNode implements AutoCloseable {
     engine.post(action);
   }
 
-  /** See {@link Engine#call}. */
+  /** Asks a question that the process answers in every state. See {@link Engine#call}. */
   public <T> CompletableFuture<T> call(Function<NodeAccess<BranchState, Transfer>, T> question) {
-    return engine.call(question);
+    return engine.call(Need.NOTHING, question);
   }
 
-  /** See {@link Engine#request}. */
+  /** Like {@link #call}, for anything that a user may rely on, so the peers must have vouched. */
   public <T> CompletableFuture<T> request(Function<NodeAccess<BranchState, Transfer>, T> action) {
-    return engine.request(action);
+    return engine.call(Need.CURRENT_STATE, action);
   }
 
   private Duration largestDelay() {

@@ -33,10 +33,9 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs each call to the application as a transaction: a delivery, a tick, a timer or a task. If the
- * application throws an exception, everything that it changed, sent or scheduled during the call is
- * undone. This object is also the application's {@link Sender}, so it sees all that it may have to
- * undo.
+ * Runs each delivery, call, tick and timer as a transaction. If the application throws an
+ * exception, everything that it changed, sent or scheduled during the call is undone. This object
+ * is also the application's {@link Sender}, so it sees all that it may have to undo.
  */
 public final class ApplicationInvoker<S, M> implements Sender<M> {
 

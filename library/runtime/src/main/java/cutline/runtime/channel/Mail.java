@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An event that another thread posts to a process's {@link Mailbox}: news from a connection, or a
- * task.
+ * call.
  */
 public sealed interface Mail {
 
@@ -50,7 +50,13 @@ public sealed interface Mail {
 
   record Numbered(Entry entry, long digest, int bytes) {}
 
-  /** A call to run on the process's thread. {@code failed} receives its refusal or exception. */
-  record Task(Runnable action, Consumer<Exception> failed, CallAdmission.Need need)
+  /**
+   * A call to run on the process's thread.
+   *
+   * @param failed receives the call's refusal, or the exception for which it was undone
+   * @param crashed runs if the call stops the process with an {@link Error}
+   */
+  record Call(
+      CallAdmission.Need need, Runnable action, Consumer<Exception> failed, Runnable crashed)
       implements Mail {}
 }

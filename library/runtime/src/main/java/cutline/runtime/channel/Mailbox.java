@@ -1,7 +1,5 @@
 package cutline.runtime.channel;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
@@ -10,11 +8,11 @@ import java.util.function.IntPredicate;
 /**
  * Events waiting for a process, in order of arrival. Any thread may post events, but only one
  * thread may take them. The mailbox needs no size limit of its own: each connection stops reading
- * while too many of its entries are waiting, and {@code CallAdmission} limits the calls.
+ * while too many of its entries are waiting, and whoever posts calls limits their number.
  */
 public final class Mailbox {
 
-  /** The most tasks, and the most entries, that share one step and its commit. */
+  /** The most calls, and the most entries, that share one step and its commit. */
   public static final int BATCH = 2_048;
 
   private final Queue<Mail> mail = new LinkedBlockingQueue<>();
@@ -52,25 +50,18 @@ public final class Mailbox {
     return mail.isEmpty();
   }
 
-  /** Removes and returns the events for a step that has no time limit. */
-  public List<Mail> drain() {
-    List<Mail> batch = new ArrayList<>();
-    drain(tasks -> false, batch::add);
-    return batch;
-  }
-
   /**
-   * Passes on the events that are waiting now, until the step has run enough tasks. Other events
-   * take little time. {@code mustYield} receives the number of tasks so far.
+   * Passes on the events that are waiting now, until the step has run enough calls. Other events
+   * take little time. {@code mustYield} receives the number of calls so far.
    */
   public void drain(IntPredicate mustYield, Consumer<Mail> handler) {
-    for (int left = mail.size(), tasks = 0; left > 0 && !closed; left--) {
+    for (int left = mail.size(), calls = 0; left > 0 && !closed; left--) {
       Mail item = mail.poll();
       if (item == null) {
         return; // Another thread has just closed the mailbox.
       }
       handler.accept(item);
-      if (item instanceof Mail.Task && (++tasks == BATCH || mustYield.test(tasks))) {
+      if (item instanceof Mail.Call && (++calls == BATCH || mustYield.test(calls))) {
         return;
       }
     }

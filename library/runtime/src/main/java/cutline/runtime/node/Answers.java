@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the callers of an engine that has stopped what became of their calls. A call's outcome is
- * unknown only if the store was in the middle of its commit, or it has stopped the engine. Any
- * thread may use this class.
+ * unknown only if the store was in the middle of its commit, or if the call itself has stopped the
+ * engine. Any thread may use this class.
  */
 final class Answers {
 

@@ -78,7 +78,7 @@ final class ApplyPhase {
   private void handle(Mail item, long now) {
     switch (item) {
       case Mail.Arrived arrived -> dispatcher.arrived(arrived, now);
-      case Mail.Task call -> components.calls().arrived(call, now);
+      case Mail.Call call -> components.calls().arrived(call, now);
       case Mail.News news -> {
         boolean wasAsking = !components.trust().standing().mayConnect();
         Opening opening = news.isQuestion() ? components.questions() : components.handshakes();

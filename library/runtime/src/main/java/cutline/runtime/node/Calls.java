@@ -11,6 +11,7 @@ import cutline.runtime.time.StepClock;
 import cutline.runtime.time.Timed;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the calls that other threads have posted, in order. While the process is waiting for its
@@ -19,7 +20,7 @@ import java.util.Deque;
  */
 final class Calls implements Timed {
 
-  private record Held(Mail.Task call, long deadline) {}
+  private record Held(Mail.Call call, long deadline) {}
 
   private final NodeContext<?, ?> context;
   private final ApplicationInvoker<?, ?> invoker;
@@ -36,7 +37,7 @@ final class Calls implements Timed {
     held.addAll(earlier.held);
   }
 
-  void arrived(Mail.Task call, long now) {
+  void arrived(Mail.Call call, long now) {
     if (call.need() != Need.NOTHING && (isWaiting() || !held.isEmpty())) {
       held.add(new Held(call, now + Trust.WAIT_TIMEOUT));
     } else {
@@ -48,14 +49,23 @@ final class Calls implements Timed {
     return context.status().state() == Status.State.WAITING;
   }
 
-  private void run(Mail.Task call) {
+  private void run(Mail.Call call) {
     Exception refusal = context.admission().onTurn(call.need());
     if (refusal == null) {
       ownerCheck.request(); // A process that has been replaced must not answer from its old state.
     }
-    Exception failure = refusal == null ? invoker.call(null, call.action()) : refusal;
+    Exception failure = refusal == null ? invoke(call) : refusal;
     if (failure != null) {
       context.afterCommit(() -> call.failed().accept(failure));
+    }
+  }
+
+  private @Nullable Exception invoke(Mail.Call call) {
+    try {
+      return invoker.call(null, call.action());
+    } catch (Error e) {
+      call.crashed().run();
+      throw e;
     }
   }
 

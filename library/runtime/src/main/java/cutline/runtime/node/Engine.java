@@ -147,55 +147,37 @@ public final class Engine<S, M> {
 
   /**
    * Runs an action between two messages, on the thread that drives this engine. This method is
-   * thread-safe. If the action throws an exception, everything that the action did is undone, and
-   * {@link NodeListener#failed} is called.
+   * thread-safe. If the action throws an exception, everything that the action did is undone.
+   *
+   * @param need what the process must offer for the call to run. The call waits up to 10 seconds
+   *     for the peers to vouch, and is otherwise refused with an {@link EngineRefusedException}
+   * @return a future that completes once everything that the result depends on is durable, or fails
+   *     with the refusal or the action's exception. If the engine stops first, only {@link
+   *     #abandon} may complete it
+   */
+  public <T extends @Nullable Object> CompletableFuture<T> call(
+      Need need, Function<NodeAccess<S, M>, T> action) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    mailbox.post(
+        new Mail.Call(
+            need,
+            () -> context.afterCommit(new Answers.Answer<>(answer, action.apply(access))),
+            answer::completeExceptionally,
+            () -> answers.blame(answer)));
+    return answer;
+  }
+
+  /**
+   * Like {@link #call}, for an action that needs nothing, and that nobody waits for. Its exception
+   * goes to {@link NodeListener#failed}.
    */
   public void post(Consumer<NodeAccess<S, M>> action) {
     mailbox.post(
-        new Mail.Task(
+        new Mail.Call(
+            Need.NOTHING,
             () -> action.accept(access),
             failure -> context.listener().failed("an action was undone", failure),
-            Need.NOTHING));
-  }
-
-  /**
-   * Like {@link #post}, but returns a result. The future completes once everything that the result
-   * depends on is durable. If {@code action} throws an exception, the future fails with the same
-   * exception. If the engine stops first, only {@link #abandon} may complete the future.
-   */
-  public <T extends @Nullable Object> CompletableFuture<T> call(
-      Function<NodeAccess<S, M>, T> action) {
-    return call(Need.NOTHING, action);
-  }
-
-  /**
-   * Like {@link #call}, for anything that a user may rely on. Such a request runs only while the
-   * process may trust its store. It waits up to 10 seconds for the peers to vouch, and then fails
-   * with an {@link EngineRefusedException}.
-   */
-  public <T extends @Nullable Object> CompletableFuture<T> request(
-      Function<NodeAccess<S, M>, T> action) {
-    return call(Need.CURRENT_STATE, action);
-  }
-
-  /** Like {@link #call}, for a call that the {@link #admission} refuses unless its need is met. */
-  public <T extends @Nullable Object> CompletableFuture<T> call(
-      Need need, Function<NodeAccess<S, M>, T> action) {
-
-    CompletableFuture<T> answer = new CompletableFuture<>();
-    mailbox.post(
-        new Mail.Task(
-            () -> {
-              try {
-                context.afterCommit(new Answers.Answer<>(answer, action.apply(access)));
-              } catch (Error e) {
-                answers.blame(answer);
-                throw e;
-              }
-            },
-            answer::completeExceptionally,
-            need));
-    return answer;
+            () -> {}));
   }
 
   /** Returns whether the caller is on the thread that ran the latest {@link #step}. */

@@ -103,7 +103,7 @@ final class Inboxes implements Timed {
   @Override
   public void runDue(long now) {
     StepClock clock = context.step().clock();
-    // The limit counts from here, so that slow tasks leave the entries their share of a step.
+    // The limit counts from here, so that slow calls leave the entries their share of a step.
     long start = budget > 0 ? clock.elapsed() : 0;
     while (budget > 0 && handleNext()) {
       budget--;

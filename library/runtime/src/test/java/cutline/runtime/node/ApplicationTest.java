@@ -12,6 +12,7 @@ import cutline.runtime.Sender;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Store;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +128,8 @@ class ApplicationTest {
     PlayedPeer.connected(a, "C").says(marker(1, id, 0));
     PlayedPeer.connected(a, "B").says(marker(1, id, 0), prepare(2, "B.1.1", 1, id));
     Engine<State, Coins> prepared = engine(a.store);
-    CompletableFuture<Optional<SnapshotId>> restoring = prepared.call(NodeAccess::restoring);
+    CompletableFuture<Optional<SnapshotId>> restoring =
+        prepared.call(Need.NOTHING, NodeAccess::restoring);
     prepared.step(0);
     assertThat(restoring.resultNow()).hasValue(id);
     assertThat(ticks).isZero();
@@ -165,12 +167,14 @@ class ApplicationTest {
     Clockwork clockwork = new Clockwork();
     Engine<State, Coins> engine = engine(store, clockwork);
     CompletableFuture<Object> call =
-        engine.call(_ -> {
-          TreeMap<String, Long> sent =
-              new TreeMap<>(Map.of("a name of 300 letters".repeat(15), 1L));
-          clockwork.state = new State(5, sent, new TreeMap<>());
-          return "done";
-        });
+        engine.call(
+            Need.NOTHING,
+            _ -> {
+              TreeMap<String, Long> sent =
+                  new TreeMap<>(Map.of("a name of 300 letters".repeat(15), 1L));
+              clockwork.state = new State(5, sent, new TreeMap<>());
+              return "done";
+            });
     engine.step(1);
     assertThatThrownBy(call::join)
         .hasMessageContaining("Purse$State can't be written and read back: not a purse");

@@ -17,6 +17,7 @@ import cutline.runtime.ChannelLimits;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
@@ -67,11 +68,13 @@ class FailingApplicationTest {
     State before = a.purse.capture();
     List<String> later = new ArrayList<>();
     CompletableFuture<Integer> answer =
-        a.engine.call(_ -> {
-          a.purse.pay("B", 100, 0, a.access());
-          a.access().afterCommit(() -> later.add("never"));
-          throw new IllegalStateException("changed my mind");
-        });
+        a.engine.call(
+            Need.NOTHING,
+            _ -> {
+              a.purse.pay("B", 100, 0, a.access());
+              a.access().afterCommit(() -> later.add("never"));
+              throw new IllegalStateException("changed my mind");
+            });
     a.step();
     assertThatThrownBy(answer::join).hasRootCauseMessage("changed my mind");
     assertThat(a.purse.capture()).isEqualTo(before);
@@ -120,10 +123,12 @@ class FailingApplicationTest {
   void aResultIsReturnedOnceItIsDurable() {
     NodeUnderTest a = NodeUnderTest.named("A");
     CompletableFuture<Long> balance =
-        a.engine.call(_ -> {
-          a.purse.pay("B", 100, 0, a.access());
-          return a.purse.capture().balance();
-        });
+        a.engine.call(
+            Need.NOTHING,
+            _ -> {
+              a.purse.pay("B", 100, 0, a.access());
+              return a.purse.capture().balance();
+            });
     a.store.onCommit(() -> assertThat(balance).isNotDone());
     a.step();
     assertThat(balance).isCompletedWithValue(NodeUnderTest.SHARE - 100L);

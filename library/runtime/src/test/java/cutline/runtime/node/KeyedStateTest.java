@@ -15,6 +15,7 @@ import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.listener.NodeListener;
 import cutline.runtime.listener.TaggedId;
 import cutline.runtime.listener.Warning;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Store;
 import cutline.runtime.wire.KeyedEntries;
 import java.time.Duration;
@@ -163,7 +164,7 @@ class KeyedStateTest {
   }
 
   private <T> T call(Function<NodeAccess<String, String>, T> action) {
-    CompletableFuture<T> result = engine.call(action);
+    CompletableFuture<T> result = engine.call(Need.NOTHING, action);
     engine.step(0);
     assertThat(result).isDone();
     return result.join();

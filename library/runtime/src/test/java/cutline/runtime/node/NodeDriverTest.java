@@ -16,6 +16,7 @@ import cutline.runtime.memory.MemoryNetwork;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Store;
 import cutline.runtime.time.Ticker;
 import java.time.Duration;
@@ -227,8 +228,10 @@ class NodeDriverTest {
     try (var executor = Executors.newSingleThreadScheduledExecutor();
         var _ = new NodeDriver(engine, executor, ticker)) {
       engine
-          .call(access ->
-              "" + access.keyedState(DueTime.MAP, DueTime.class).put("t", new DueTime(year)))
+          .call(
+              Need.NOTHING,
+              access ->
+                  "" + access.keyedState(DueTime.MAP, DueTime.class).put("t", new DueTime(year)))
           .get();
       executor.submit(() -> clock.set(year)).get(); // After the driver has planned its next turn.
       assertThat(fired.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();

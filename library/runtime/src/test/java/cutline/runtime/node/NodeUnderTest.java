@@ -17,6 +17,7 @@ import cutline.runtime.listener.ProcessObserver;
 import cutline.runtime.network.Transport;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Store;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -203,7 +204,7 @@ final class NodeUnderTest {
 
   CompletableFuture<String> beginRequest() {
     return engine
-        .request(_ -> "confirmed")
+        .call(Need.CURRENT_STATE, _ -> "confirmed")
         .exceptionally(
             failure -> ((EngineRefusedException) failure).kind() + ": " + failure.getMessage());
   }

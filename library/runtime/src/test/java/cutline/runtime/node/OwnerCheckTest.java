@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.runtime.NodeConfig;
 import cutline.runtime.listener.NodeListener;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Batch;
 import cutline.runtime.store.Store;
 import java.time.Duration;
@@ -64,11 +65,12 @@ class OwnerCheckTest {
   @Test
   void oneCheckServesAllReadsOfAStepAndACommitNeedsNone() throws Exception {
     var node = start();
-    List<CompletableFuture<Integer>> reads = List.of(node.call(_ -> 1), node.call(_ -> 2));
+    List<CompletableFuture<Integer>> reads =
+        List.of(node.call(Need.NOTHING, _ -> 1), node.call(Need.NOTHING, _ -> 2));
     node.step(1);
     assertThat(reads).allMatch(CompletableFuture::isDone);
     assertThat(checks).isOne();
-    var write = node.call(_ -> application.state += "x");
+    var write = node.call(Need.NOTHING, _ -> application.state += "x");
     node.step(2);
     assertThat(write).isDone();
     assertThat(checks).isOne();
@@ -78,8 +80,8 @@ class OwnerCheckTest {
   void aReplacedProcessAnswersWithNeitherAResultNorAnException() throws Exception {
     var node = start();
     isReplaced = true;
-    var read = node.call(_ -> application.state);
-    var failure = node.call(_ -> Integer.parseInt("not a number"));
+    var read = node.call(Need.NOTHING, _ -> application.state);
+    var failure = node.call(Need.NOTHING, _ -> Integer.parseInt("not a number"));
     node.step(1);
     assertThat(node.isHalted()).isTrue();
     assertThat(read).isNotDone();
@@ -103,7 +105,7 @@ class OwnerCheckTest {
   void aLocalStoreIsNeverChecked() throws Exception {
     isRemote = false;
     var node = start();
-    var read = node.call(_ -> 1);
+    var read = node.call(Need.NOTHING, _ -> 1);
     node.step(INTERVAL);
     assertThat(read).isDone();
     assertThat(checks).isZero();

@@ -109,7 +109,7 @@ class RestoredEpochTest extends RestoreScene {
   }
 
   private void handleOneByOne() {
-    a.engine.mailbox().drain().forEach(event -> Steps.take(a.engine, a.now, List.of(event)));
+    Steps.drain(a.engine).forEach(event -> Steps.take(a.engine, a.now, List.of(event)));
     a.step();
   }
 

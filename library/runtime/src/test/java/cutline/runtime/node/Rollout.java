@@ -15,6 +15,7 @@ import cutline.runtime.listener.PeerStatus;
 import cutline.runtime.memory.MemoryNetwork;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Store;
 import cutline.runtime.wire.LocalSnapshot;
 import cutline.runtime.wire.ProcessPart;
@@ -178,11 +179,12 @@ final class Rollout {
 
   <T extends @Nullable Object> CompletableFuture<T> request(
       String name, Function<NodeAccess<State, Coins>, T> action) {
-    return get(name).engine.request(action);
+    return get(name).engine.call(Need.CURRENT_STATE, action);
   }
 
   NodeAccess<State, Coins> access(String name) {
-    CompletableFuture<NodeAccess<State, Coins>> answer = get(name).engine.call(access -> access);
+    CompletableFuture<NodeAccess<State, Coins>> answer =
+        get(name).engine.call(Need.NOTHING, access -> access);
     step(name);
     assertThat(answer).isDone();
     return answer.join();

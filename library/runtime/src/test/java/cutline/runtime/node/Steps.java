@@ -10,13 +10,20 @@ final class Steps {
 
   private Steps() {}
 
+  /** Removes and returns the mail that the next step would handle. */
+  static List<Mail> drain(Engine<?, ?> engine) {
+    List<Mail> mail = new ArrayList<>();
+    engine.mailbox().drain(_ -> false, mail::add);
+    return mail;
+  }
+
   /** Takes a step with only this mail. Whatever is in the mailbox stays there. */
   static void take(Engine<?, ?> engine, long now, List<Mail> mail) {
     Mailbox mailbox = engine.mailbox();
-    List<Mail> waiting = new ArrayList<>(mailbox.drain());
+    List<Mail> waiting = drain(engine);
     mail.forEach(mailbox::post);
     engine.step(now);
-    waiting.addAll(mailbox.drain());
+    waiting.addAll(drain(engine));
     waiting.forEach(mailbox::post);
   }
 }

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
 import cutline.runtime.channel.Link;
 import cutline.runtime.network.DialFailure;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Batch;
 import cutline.runtime.store.StoreKey;
 import cutline.runtime.wire.ChannelState;
@@ -190,11 +191,11 @@ class VouchingTest {
   @Test
   void requestsKeepTheirOrderAtTheGate() {
     List<Integer> order = new ArrayList<>();
-    var _ = b.engine.request(_ -> order.add(1));
+    var _ = b.engine.call(Need.CURRENT_STATE, _ -> order.add(1));
     vouches("A");
     PlayedPeer c = PlayedPeer.accepts(b, "C");
     c.arrive(c.hello());
-    var _ = b.engine.request(_ -> order.add(2));
+    var _ = b.engine.call(Need.CURRENT_STATE, _ -> order.add(2));
     b.step();
     assertThat(order).containsExactly(1, 2);
   }

@@ -24,6 +24,7 @@ import cutline.runtime.network.Transport;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import cutline.runtime.process.SnapshotIds;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.saved.SavedProcess;
 import cutline.runtime.store.Store;
 import java.time.Duration;
@@ -134,7 +135,8 @@ final class World {
     }
 
     Optional<SnapshotId> restoring() {
-      CompletableFuture<Optional<SnapshotId>> answer = engine().call(NodeAccess::restoring);
+      CompletableFuture<Optional<SnapshotId>> answer =
+          engine().call(Need.NOTHING, NodeAccess::restoring);
       collect(this);
       Steps.take(engine(), now, List.of(pending.removeLast()));
       assertThat(answer).isDone();
@@ -334,7 +336,7 @@ final class World {
     }
     List<Mail> some;
     do {
-      some = host.engine().mailbox().drain();
+      some = Steps.drain(host.engine());
       some.forEach(event -> collect(host, event));
     } while (!some.isEmpty());
   }
