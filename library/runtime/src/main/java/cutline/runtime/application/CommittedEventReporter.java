@@ -6,6 +6,7 @@ import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.listener.ProcessEvent;
 import cutline.runtime.listener.ProcessObserver;
+import cutline.runtime.process.AfterCommit.Notice;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
@@ -42,9 +43,6 @@ public final class CommittedEventReporter<S, M> {
   /** Events caused by the arriving message, to be reported after its receipt. */
   private final List<ProcessEvent<S, M>> following = new ArrayList<>();
 
-  /** Reports an event. Unlike other actions after a commit, it holds up nobody if it waits. */
-  private interface Notice extends Runnable {}
-
   public CommittedEventReporter(NodeContext<S, M> context, LocalProcess local)
       throws Store.StoreException {
     this.context = context;
@@ -62,12 +60,9 @@ public final class CommittedEventReporter<S, M> {
         });
   }
 
-  /** Returns whether only events, if anything, are waiting for the commit, and can wait longer. */
+  /** Returns whether the events that are waiting for the commit, if any, can wait longer. */
   public boolean mayWait(long now) {
-    for (Runnable action : context.afterCommit().list()) {
-      if (!(action instanceof Notice)) {
-        return false;
-      }
+    if (!context.afterCommit().list().isEmpty()) {
       dueAt = Math.min(dueAt, now + MAX_DELAY);
     }
     return now < dueAt;

@@ -234,17 +234,20 @@ public final class UndeliveredMessages<M> {
   }
 
   /**
-   * Tries again to deliver all messages, after a start or a restore. Once the step is out of time,
-   * leaves the rest to {@link #deliverNext}, unless the process is observed: the state in {@code
-   * ProcessEvent.Resumed} must include these messages.
+   * Tries again to deliver all messages, after a start or a restore. Those that must wait are left
+   * to {@link #deliverNext}.
+   *
+   * <p>In an observed process, none waits, because the state in {@code ProcessEvent.Resumed} must
+   * include them. Only the bank is observed, and its deliveries send nothing, so they do no harm
+   * even on an outdated store.
    */
-  public void replay(BooleanSupplier isOutOfTime) {
+  public void replay(BooleanSupplier mustWait) {
     if (!loaded.isEmpty()) {
       store.deletePrefix(StoreKey.REPLAY.key());
     }
     for (ArrivedMessage<M> arrival : loaded) {
       ArrivedMessage<M> decoded = decoded(arrival);
-      if (!events.hasListeners() && isOutOfTime.getAsBoolean()) {
+      if (!events.hasListeners() && mustWait.getAsBoolean()) {
         enqueue(decoded);
       } else if (offer(decoded)) {
         reportReceipt(decoded);

@@ -58,7 +58,10 @@ public record Standing(State state, List<String> awaited, String reason) {
    */
   record Evidence(String peer, Answer answer, String remark, boolean hasMet, boolean hasStray) {}
 
-  static final Standing CURRENT = new Standing(State.CURRENT, List.of(), "");
+  /** The standing before any evidence has been reviewed. */
+  static final Standing UNKNOWN = new Standing(State.ASKING, List.of(), "");
+
+  private static final Standing CURRENT = new Standing(State.CURRENT, List.of(), "");
 
   /**
    * Decides on a process's standing.

@@ -42,7 +42,7 @@ public final class Trust implements Timed {
 
   private boolean isInPlace;
   private boolean wasVouchedFor;
-  private Standing standing = Standing.CURRENT;
+  private Standing standing = Standing.UNKNOWN;
 
   /** When to warn that the process is still waiting; {@link Timed#NEVER} if it isn't. */
   private long warnAt = NEVER;
@@ -65,7 +65,7 @@ public final class Trust implements Timed {
     wasVouchedFor = earlier.wasVouchedFor;
   }
 
-  /** Waits until no other process answers under this one's name, too. */
+  /** Adds a witness under this process's own name. While it answers, the process must wait. */
   public void awaitRival() {
     witnesses.put(context.name(), new Witness(context.name(), context.step().now()));
   }
@@ -122,8 +122,9 @@ public final class Trust implements Timed {
 
   /** Takes note of a hello that shows nothing wrong with either store. */
   void vouched(Peer peer, Hello hello, long now) {
-    // Two empty stores that were both refused mustn't clear each other. Nor may a peer that doesn't
-    // say what it remembers, because it would accept an old copy sooner or later.
+    // A hello withdraws the peer's objection only if it says what the peer remembers of this
+    // process, because a peer that doesn't check that accepts any copy. An outdated peer must also
+    // remember a start, or two empty stores would withdraw each other's objections.
     if (hello.hasKnown() && (!hello.getOutdated() || hello.getKnown().getIncarnation() > 0)) {
       peer.setOutdatedReason(null);
     }

@@ -52,10 +52,11 @@ final class ApplyPhase {
       hasResumed = true;
       components.resume(now);
     }
+    // A timer fires only once it is committed. So one that has waited for that goes before the
+    // mail,
+    // which might set it again in every step, and starve it.
     if (components.timers().hasWaitedForCommit()) {
-      components
-          .timers()
-          .runDue(now); // First, or the mail could set such a timer again in every step.
+      components.timers().runDue(now);
     }
     mailbox.drain(this::mustYield, item -> handle(item, now));
     if (mailbox.isClosed()) {
@@ -69,10 +70,15 @@ final class ApplyPhase {
     protocolWork.runDue(now);
   }
 
-  /** A flood of calls must leave time for the entries that are waiting. */
+  /**
+   * A flood of calls must leave time for the entries that are waiting. Quick calls yield only after
+   * a full stride, so that many share a commit. Slow ones yield at the step's limit.
+   */
   private boolean mustYield(int calls) {
     StepClock clock = components.context().step().clock();
-    return calls % CALL_STRIDE == 0 ? clock.isOutOfTime() || inboxes.hasWork() : clock.isOverdue(0);
+    return calls % CALL_STRIDE == 0
+        ? clock.isPastTarget() || inboxes.hasWork()
+        : clock.isPastLimit(0);
   }
 
   private void handle(Mail item, long now) {

@@ -84,7 +84,7 @@ final class Calls implements Timed {
     long start = held.isEmpty() ? 0 : clock.elapsed();
     for (int left = Mailbox.BATCH; left > 0 && dueAt(now) <= now; left--) {
       run(held.remove().call());
-      if (clock.isOverdue(start)) {
+      if (clock.isPastLimit(start)) {
         return;
       }
     }

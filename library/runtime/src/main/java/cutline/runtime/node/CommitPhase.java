@@ -40,6 +40,7 @@ final class CommitPhase {
     return !components.restores().isDecided()
         && components.ownerCheck().dueAt() > now
         && components.peers().mayWait(now)
+        && !components.context().afterCommit().isAwaited()
         && components.events().mayWait(now)
         && components.questions().dueAt(now) > now
         && components.handshakes().dueAt(now) > now;

@@ -140,7 +140,10 @@ record Components<S, M>(
     return snapshots.machine();
   }
 
-  /** Continues what a restore doesn't end, and ends the rest of the earlier components' work. */
+  /**
+   * Takes over what a restore must not change, such as the evidence about the store and the calls
+   * that are waiting. Fetches of keyed state fail.
+   */
   void takeOver(Components<S, M> earlier, RestoreProtocol.State.Decided decision) {
     restores.takeOver(earlier.restores, decision);
     events.takeOver(earlier.events);
@@ -158,11 +161,8 @@ record Components<S, M>(
    */
   void resume(long now) {
     handshakes.settle(now);
-    // Stored messages wait until the peers have vouched, except in an observed process. Only the
-    // bank
-    // has those, and its deliveries send nothing, so they do no harm even on an outdated store.
     undelivered.replay(
-        () -> !trust.standing().mayConnect() || context.step().clock().isOutOfTime());
+        () -> !trust.standing().mayConnect() || context.step().clock().isPastTarget());
     events.reportStart();
     local.membership().reportChange();
     initiator.endSnapshotsOfOtherProcesses(now);

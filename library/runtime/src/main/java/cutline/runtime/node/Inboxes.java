@@ -107,10 +107,10 @@ final class Inboxes implements Timed {
     long start = budget > 0 ? clock.elapsed() : 0;
     while (budget > 0 && handleNext()) {
       budget--;
-      if (clock.isOverdue(start)) {
+      if (clock.isPastLimit(start)) {
         overdueSteps++;
         budget = 0;
-      } else if (budget % STRIDE == 0 && clock.isOutOfTime()) {
+      } else if (budget % STRIDE == 0 && clock.isPastTarget()) {
         budget = 0;
       }
     }

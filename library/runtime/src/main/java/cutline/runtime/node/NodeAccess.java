@@ -221,7 +221,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   /**
    * Stores a value in the process's store. While the engine is stopped, {@link
-   * StoredProcess#storedValue} can read the value.
+   * StoredProcess#storedValue} can read the value. An exception doesn't undo this, so call it last.
    */
   public void store(String key, byte[] value) {
     components.get().context().store().put(StoreKey.KEPT.key(key), value);

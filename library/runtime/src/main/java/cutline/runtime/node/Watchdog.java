@@ -159,7 +159,9 @@ public final class Watchdog implements AutoCloseable {
             .formatted(
                 name,
                 hangTimeout.toSeconds(),
-                trigger == null ? "a call" : "its handler for " + trigger.description()),
+                trigger == null
+                    ? "a call or in its own work"
+                    : "its handler for " + trigger.description()),
         stack);
   }
 

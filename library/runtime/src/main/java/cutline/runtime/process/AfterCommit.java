@@ -7,6 +7,9 @@ import java.util.List;
 /** The actions that wait for the next commit, in order. */
 public final class AfterCommit {
 
+  /** An action that only reports an event, so it holds up nobody if the commit waits. */
+  public interface Notice extends Runnable {}
+
   private final List<Runnable> actions = new ArrayList<>();
 
   public void add(Runnable action) {
@@ -21,6 +24,11 @@ public final class AfterCommit {
   /** Drops the actions that were added after a {@link #mark}, because their call has failed. */
   public void undoTo(int mark) {
     actions.subList(mark, actions.size()).clear();
+  }
+
+  /** Returns whether somebody is waiting for one of the actions, as a caller is for its answer. */
+  public boolean isAwaited() {
+    return !actions.stream().allMatch(Notice.class::isInstance);
   }
 
   /** Returns a view of the waiting actions. */

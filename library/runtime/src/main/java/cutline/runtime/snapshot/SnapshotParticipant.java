@@ -211,7 +211,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   /** Returns why a channel from or to a peer accepts no more messages; empty if both do. */
   String stopReason(Peer peer) {
     String own = undelivered.stopReason(peer.name());
-    // Without a backlog, no further acknowledgement would correct a reason that has arrived late.
+    // The peer's reason comes with its acknowledgements. Once it has acknowledged everything, it
+    // sends no more of them, so its last reason may be out of date.
     return own.isEmpty() && peer.backlog() > 0 ? peer.stopReason() : own;
   }
 

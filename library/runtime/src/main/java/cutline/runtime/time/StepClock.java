@@ -30,15 +30,16 @@ public final class StepClock {
     return elapsed.getAsLong();
   }
 
-  /** Returns whether the step should end after its current group of entries or tasks. */
-  public boolean isOutOfTime() {
+  /** Returns whether the step has used its {@link #TARGET}, and should end soon. */
+  public boolean isPastTarget() {
     return elapsed() > TARGET;
   }
 
   /**
-   * Returns whether work that began at this {@link #elapsed} time is too slow to finish a group.
+   * Returns whether work that began at this {@link #elapsed} time has used its {@link #LIMIT}, and
+   * must end at once.
    */
-  public boolean isOverdue(long start) {
+  public boolean isPastLimit(long start) {
     return elapsed() - start > LIMIT;
   }
 

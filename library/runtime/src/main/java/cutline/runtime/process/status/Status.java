@@ -21,11 +21,11 @@ public final class Status {
     RUNNING
   }
 
-  private State byPeers = State.RUNNING;
+  private State byPeers = State.WAITING;
   private String reason = "";
   private @Nullable SnapshotId restoring;
 
-  /** Creates the status of a process that has no peers to wait for. */
+  /** Creates the status of a process that has just started, and so is waiting. */
   public Status() {}
 
   /** Returns the present state. Only the process's own thread may ask. */
