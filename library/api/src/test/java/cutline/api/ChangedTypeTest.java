@@ -12,6 +12,7 @@ import cutline.runtime.listener.NodeListener;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.node.Engine;
 import cutline.runtime.node.StoredProcess;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Store;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.ProcessPart;
@@ -160,7 +161,7 @@ class ChangedTypeTest {
       assertThat(role).as(e.getMessage()).isEqualTo(Role.STATE);
       return Optional.empty();
     }
-    var removed = engine.call(access -> access.keyedState("map", type).remove("key"));
+    var removed = engine.call(Need.NOTHING, access -> access.keyedState("map", type).remove("key"));
     engine.step(0);
     return switch (role) {
       case STATE -> Optional.of(recorder.capture());

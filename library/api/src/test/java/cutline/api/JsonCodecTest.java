@@ -15,6 +15,7 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.listener.NodeListener;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.node.Engine;
+import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Store;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -306,7 +307,8 @@ class JsonCodecTest {
     Keeper<T> again = new Keeper<>(value);
     Engine<T, T> later = start(again, type(value), store);
     assertIsEqual(again.value, value);
-    CompletableFuture<List<T>> sent = later.call(access -> access.unacknowledgedMessages("B"));
+    CompletableFuture<List<T>> sent =
+        later.call(Need.NOTHING, access -> access.unacknowledgedMessages("B"));
     later.step(0);
     assertIsEqual(sent.join().getFirst(), value);
   }
