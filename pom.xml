@@ -119,6 +119,8 @@
     <test.moduleTimeoutSeconds>7200</test.moduleTimeoutSeconds>
     <!-- Most tests end before the full JIT compiler would pay off. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <!-- So do the programs that they start. The profile `endurance` runs these with their default options. -->
+    <test.launcherOptions>-XX:TieredStopAtLevel=1</test.launcherOptions>
     <!-- A module whose unit tests share no state sets this, to run three classes at a time. -->
     <test.parallel>false</test.parallel>
     <!-- Tests provoke warnings, which belong in target/*-reports and not in the build's log. -->
@@ -542,10 +544,11 @@
               <cutline.root>${maven.multiModuleProjectDirectory}</cutline.root>
               <cutline.skipped>${maven.multiModuleProjectDirectory}/target/skipped-tests.tsv</cutline.skipped>
             </systemPropertyVariables>
-            <excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,CUTLINE_JAVA_OPTS,CUTLINE_TLS</excludedEnvironmentVariables>
+            <excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,CUTLINE_TLS</excludedEnvironmentVariables>
             <environmentVariables>
               <JAVA_HOME>${java.home}</JAVA_HOME>
               <LC_ALL>C.UTF-8</LC_ALL>
+              <CUTLINE_JAVA_OPTS>${test.launcherOptions}</CUTLINE_JAVA_OPTS>
               <CUTLINE_ARCHIVE>none</CUTLINE_ARCHIVE>
               <CUTLINE_RUNTIME_DIR>${project.build.directory}/runtime-${surefire.forkNumber}</CUTLINE_RUNTIME_DIR>
               <CUTLINE_KEY>${maven.multiModuleProjectDirectory}/target/key</CUTLINE_KEY>
@@ -791,6 +794,7 @@
         <test.timeout>6h</test.timeout>
         <test.moduleTimeoutSeconds>43200</test.moduleTimeoutSeconds>
         <test.repeat>50</test.repeat>
+        <test.launcherOptions />
         <test.excludedGroups />
         <test.compiler />
       </properties>
