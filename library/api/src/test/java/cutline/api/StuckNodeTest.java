@@ -69,6 +69,28 @@ class StuckNodeTest {
     }
   }
 
+  private static class DelegatingCodec implements Codec<String, String> {
+    @Override
+    public byte[] encodeMessage(String message) {
+      return CODEC.encodeMessage(message);
+    }
+
+    @Override
+    public String decodeMessage(byte[] bytes) throws IOException {
+      return CODEC.decodeMessage(bytes);
+    }
+
+    @Override
+    public byte[] encodeState(String state) {
+      return CODEC.encodeState(state);
+    }
+
+    @Override
+    public String decodeState(byte[] bytes) throws IOException {
+      return CODEC.decodeState(bytes);
+    }
+  }
+
   private final AtomicInteger attempts = new AtomicInteger();
   private final Semaphore lock = new Semaphore(0);
   private volatile Runnable onBadInput = StuckNodeTest::overflow;
@@ -167,28 +189,37 @@ class StuckNodeTest {
     awaitError();
   }
 
+  /** Without the check of the round trip, the state is first encoded for the commit. */
   @Test
-  void aMessageThatHasStoppedTheDecoderIsNotDecodedAgain() throws IOException {
+  void aCallWhoseStateHasStoppedTheCommitIsNotReportedAsRefused() throws IOException {
     Codec<String, String> fragile =
-        new Codec<>() {
+        new DelegatingCodec() {
           @Override
-          public byte[] encodeMessage(String message) {
-            return CODEC.encodeMessage(message);
-          }
-
-          @Override
-          public String decodeMessage(byte[] bytes) {
-            throw new OutOfMemoryError("planned");
+          public boolean skipsRoundTripCheck() {
+            return true;
           }
 
           @Override
           public byte[] encodeState(String state) {
-            return CODEC.encodeState(state);
+            if (!state.isEmpty()) {
+              overflow();
+            }
+            return super.encodeState(state);
           }
+        };
+    b = nodes.start("B", new Diary(), fragile);
+    assertThatThrownBy(b.run((diary, _) -> diary.text = "1")::join)
+        .hasCauseInstanceOf(OutcomeUnknownException.class);
+    awaitError();
+  }
 
+  @Test
+  void aMessageThatHasStoppedTheDecoderIsNotDecodedAgain() throws IOException {
+    Codec<String, String> fragile =
+        new DelegatingCodec() {
           @Override
-          public String decodeState(byte[] bytes) throws IOException {
-            return CODEC.decodeState(bytes);
+          public String decodeMessage(byte[] bytes) {
+            throw new OutOfMemoryError("planned");
           }
         };
     b = nodes.start("B", new Diary(), fragile);

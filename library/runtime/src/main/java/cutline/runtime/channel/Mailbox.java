@@ -8,7 +8,8 @@ import java.util.function.IntPredicate;
 /**
  * Events waiting for a process, in order of arrival. Any thread may post events, but only one
  * thread may take them. The mailbox needs no size limit of its own: each connection stops reading
- * while too many of its entries are waiting, and whoever posts calls limits their number.
+ * while too many of its entries are waiting, and {@code CallAdmission.onArrival} or the bank's
+ * {@code ControlConnection} limits the calls.
  */
 public final class Mailbox {
 

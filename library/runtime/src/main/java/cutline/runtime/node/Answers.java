@@ -1,12 +1,13 @@
 package cutline.runtime.node;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the callers of an engine that has stopped what became of their calls. A call's outcome is
- * unknown only if the store was in the middle of its commit, or if the call itself has stopped the
+ * unknown only if the store was in the middle of its commit, or if the call may have stopped the
  * engine. Any thread may use this class.
  */
 final class Answers {
@@ -24,7 +25,7 @@ final class Answers {
   /** The actions, among them answers, that belong to the latest commit. */
   private List<Runnable> actions = List.of();
 
-  private @Nullable CompletableFuture<?> culprit;
+  private final List<CompletableFuture<?>> suspects = new ArrayList<>();
   private boolean isDurable;
   private boolean isClosed;
 
@@ -42,7 +43,16 @@ final class Answers {
    * because a caller would repeat a refused call, and so stop the successor, too.
    */
   synchronized void blame(CompletableFuture<?> call) {
-    culprit = call;
+    suspects.add(call);
+  }
+
+  /** Like {@link #blame}, for each call whose answer is among these actions. */
+  synchronized void blameAll(List<Runnable> afterCommit) {
+    for (Runnable action : afterCommit) {
+      if (action instanceof Answer<?> answer) {
+        blame(answer.future());
+      }
+    }
   }
 
   synchronized void committed() {
@@ -57,9 +67,7 @@ final class Answers {
   /** Ends the calls of the latest commit. Any call that is still pending never takes effect. */
   synchronized void close(RuntimeException unknownOutcome) {
     isClosed = true;
-    if (culprit != null) {
-      culprit.completeExceptionally(unknownOutcome);
-    }
+    suspects.forEach(call -> call.completeExceptionally(unknownOutcome));
     for (Runnable action : actions) {
       if (action instanceof Answer<?> answer && isDurable) {
         answer.run();

@@ -52,9 +52,8 @@ final class ApplyPhase {
       hasResumed = true;
       components.resume(now);
     }
-    // A timer fires only once it is committed. So one that has waited for that goes before the
-    // mail,
-    // which might set it again in every step, and starve it.
+    // A timer fires only after its commit. It then goes before the mail, which could otherwise
+    // starve it by setting it again in every step.
     if (components.timers().hasWaitedForCommit()) {
       components.timers().runDue(now);
     }

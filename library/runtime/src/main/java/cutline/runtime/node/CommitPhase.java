@@ -21,7 +21,7 @@ final class CommitPhase {
 
   /** Returns whether everything is durable. It isn't if the commit can wait, or must not begin. */
   boolean run(long now) throws Store.StoreException {
-    boolean hasApplicationChanged = components.invoker().save();
+    boolean hasApplicationChanged = saveApplication();
     if ((!hasApplicationChanged && mayWait(now))
         || !answers.beginCommit(components.context().afterCommit().list())) {
       return false;
@@ -30,6 +30,16 @@ final class CommitPhase {
     components.trust().recordPlace();
     answers.committed();
     return true;
+  }
+
+  /** If the state can't be encoded, any of the step's calls may be the cause. */
+  private boolean saveApplication() {
+    try {
+      return components.invoker().save();
+    } catch (RuntimeException | Error e) {
+      answers.blameAll(components.context().afterCommit().list());
+      throw e;
+    }
   }
 
   /**

@@ -149,8 +149,8 @@ public final class Engine<S, M> {
    * Runs an action between two messages, on the thread that drives this engine. This method is
    * thread-safe. If the action throws an exception, everything that the action did is undone.
    *
-   * @param need what the process must offer for the call to run. The call waits up to 10 seconds
-   *     for the peers to vouch, and is otherwise refused with an {@link EngineRefusedException}
+   * @param need what the call needs from the process. If that is missing, the call fails with an
+   *     {@link EngineRefusedException}, after up to 10 seconds if the peers may yet vouch
    * @return a future that completes once everything that the result depends on is durable, or fails
    *     with the refusal or the action's exception. If the engine stops first, only {@link
    *     #abandon} may complete it

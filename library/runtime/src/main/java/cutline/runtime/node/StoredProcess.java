@@ -200,8 +200,7 @@ public record StoredProcess(
       Store store, SnapshotId snapshot, long epoch, String attempt, long incarnation)
       throws Store.StoreException {
     // The operator has chosen this store, even if it is an old copy. So forget the peers'
-    // objections,
-    // and the starts that would let them object again.
+    // objections, and the starts that would let them object again.
     BufferedStore buffered = new BufferedStore(store);
     buffered.delete(StoreKey.STARTS.key());
     buffered.scan(
@@ -239,8 +238,7 @@ public record StoredProcess(
       }
     }
     // Keeps the newest incarnation of each peer, so that earlier ones can't connect again. Also
-    // keeps
-    // the peer's objection to this store, because an old copy is still old after a restore.
+    // keeps the peer's objection to this store, because an old copy is still old after a restore.
     buffered.scan(
         StoreKey.PEER.key(),
         SavedPeer.parser(),
