@@ -55,7 +55,7 @@
 
   <properties>
     <!-- Cutline's version. VersionTest lists the documents and examples that must show it. -->
-    <revision>0.1.0</revision>
+    <revision>0.2.0</revision>
     <!-- See the profile `addresses`. -->
     <repository.url />
     <!-- The modules that we publish set this to false, and library/bom lists them. -->

@@ -37,6 +37,12 @@ class VersionTest {
   }
 
   @Test
+  void theOtherPagesNameTheVersion() throws IOException {
+    assertThat(find("README.md", "Version ([\\d.]+) ")).containsOnly(version());
+    assertThat(find("docs/backup/reference.md", "cutline-backup:([\\d.]+)")).containsOnly(version());
+  }
+
+  @Test
   void theChangelogStartsWithTheVersion() throws IOException {
     assertThat(find("CHANGELOG.md", "## ([\\w.-]+)")).startsWith(version());
   }
