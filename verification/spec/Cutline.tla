@@ -139,5 +139,4 @@ Next ==
     \/ Transfer(i) \/ Begin(i) \/ Receive(i) \/ Acknowledge(i) \/ Expire(i) \/ Bound(i)
     \/ Commit(i) \/ CommitBalance(i) \/ Crash(i)
 
-Spec == Init /\ [][Next]_vars
 =============================================================================

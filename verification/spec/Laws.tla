@@ -166,7 +166,7 @@ IdUnique ==
                     /\ now[i].heard[id] = "nothing"]_vars
 
 -----------------------------------------------------------------------------
-(* Goals. In goals/*.cfg these are invariants, and TLC must find a state that *)
+(* Goals. In systems.txt these are invariants, and TLC must find a state that *)
 (* breaks them.                                                               *)
 
 HasMoneyInFlight(id) ==

@@ -15,7 +15,7 @@ CONSTANTS
   Initiators,  \* the processes that take snapshots
   Snapshots,   \* the maximum number of snapshots per initiator
   Fifo,        \* whether the channels are FIFO (Chandy-Lamport) or not (Lai-Yang)
-  Mistakes     \* the planted mistakes, see mistakes/*.cfg; {} is the correct protocol
+  Mistakes     \* the planted mistakes, see systems.txt; {} is the correct protocol
 
 P == 1..N
 Others(i) == P \ {i}

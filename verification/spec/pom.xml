@@ -28,7 +28,7 @@
         <directory>${project.basedir}</directory>
         <includes>
           <include>*.tla</include>
-          <include>*/*.cfg</include>
+          <include>systems.txt</include>
         </includes>
       </resource>
     </resources>

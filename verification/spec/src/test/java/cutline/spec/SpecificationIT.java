@@ -2,7 +2,7 @@ package cutline.spec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -17,45 +17,45 @@ class SpecificationIT {
   private static final Duration SHORT = Duration.ofMinutes(10);
   private static final Duration LONG = Duration.ofHours(2);
 
-  static List<Path> clean() {
-    return Tlc.configurations("clean", "backup/clean", "compaction/clean");
+  static List<Configuration> clean() throws IOException {
+    return Configuration.ofKind("clean");
   }
 
-  static List<Path> mistakes() {
-    return Tlc.configurations("mistakes", "backup/mistakes", "compaction/mistakes");
+  static List<Configuration> mistakes() throws IOException {
+    return Configuration.ofKind("mistakes");
   }
 
-  static List<Path> goals() {
-    return Tlc.configurations("goals", "backup/goals", "compaction/goals");
+  static List<Configuration> goals() throws IOException {
+    return Configuration.ofKind("goals");
   }
 
-  static List<Path> larger() {
-    return Tlc.configurations("long");
+  static List<Configuration> larger() throws IOException {
+    return Configuration.ofKind("long");
   }
 
   @Test
   void acceptedBackupIsCrashConsistent() throws Exception {
-    assertObeysItsLaws(Path.of("backup/clean/one-of-each.cfg"), SHORT);
+    assertObeysItsLaws(Configuration.named("backup/clean/one-of-each"), SHORT);
   }
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"clean/fifo.cfg", "clean/non-fifo-crash.cfg", "compaction/clean/two-keys.cfg"})
-  void protocolObeysItsLaws(Path configuration) throws Exception {
-    assertObeysItsLaws(configuration, SHORT);
+      strings = {"clean/fifo", "clean/non-fifo-crash", "compaction/clean/two-keys"})
+  void protocolObeysItsLaws(String name) throws Exception {
+    assertObeysItsLaws(Configuration.named(name), SHORT);
   }
 
   @Tag("endurance")
   @ParameterizedTest
   @MethodSource("clean")
-  void protocolObeysItsLawsInAllSmallSystems(Path configuration) throws Exception {
+  void protocolObeysItsLawsInAllSmallSystems(Configuration configuration) throws Exception {
     assertObeysItsLaws(configuration, SHORT);
   }
 
   @Tag("endurance")
   @ParameterizedTest
   @MethodSource("larger")
-  void protocolObeysItsLawsInLargerSystems(Path configuration) throws Exception {
+  void protocolObeysItsLawsInLargerSystems(Configuration configuration) throws Exception {
     assertObeysItsLaws(configuration, LONG);
   }
 
@@ -63,39 +63,39 @@ class SpecificationIT {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "mistakes/marker-overtakes-uncounted.cfg",
-        "goals/money-in-flight.cfg",
-        "backup/mistakes/databases-read-once.cfg",
-        "backup/goals/record-in-flight.cfg",
-        "compaction/mistakes/not-counted-again.cfg",
-        "compaction/goals/cleaned-while-copied.cfg"
+        "mistakes/marker-overtakes-uncounted",
+        "goals/money-in-flight",
+        "backup/mistakes/databases-read-once",
+        "backup/goals/record-in-flight",
+        "compaction/mistakes/not-counted-again",
+        "compaction/goals/cleaned-while-copied"
       })
-  void eachModelShowsAMistakeAndReachesAGoal(Path configuration) throws Exception {
-    assertBreaks(configuration);
+  void eachModelShowsAMistakeAndReachesAGoal(String name) throws Exception {
+    assertBreaks(Configuration.named(name));
   }
 
   @Tag("endurance")
   @ParameterizedTest
   @MethodSource("mistakes")
-  void mistakeBreaksItsLaw(Path configuration) throws Exception {
+  void mistakeBreaksItsLaw(Configuration configuration) throws Exception {
     assertBreaks(configuration);
   }
 
   @Tag("endurance")
   @ParameterizedTest
   @MethodSource("goals")
-  void goalIsReachable(Path configuration) throws Exception {
+  void goalIsReachable(Configuration configuration) throws Exception {
     assertBreaks(configuration);
   }
 
-  private static void assertObeysItsLaws(Path configuration, Duration timeout) throws Exception {
+  private static void assertObeysItsLaws(Configuration configuration, Duration timeout) throws Exception {
     Tlc tlc = Tlc.exhaust(configuration, timeout);
     assertThat(tlc.broken()).as(tlc.output()).isEmpty();
     assertThat(tlc.finished()).as(tlc.output()).isTrue();
   }
 
-  private static void assertBreaks(Path configuration) throws Exception {
+  private static void assertBreaks(Configuration configuration) throws Exception {
     Tlc tlc = Tlc.find(configuration, SHORT);
-    assertThat(tlc.broken()).as(tlc.output()).contains(Tlc.onlyLaw(configuration));
+    assertThat(tlc.broken()).as(tlc.output()).contains(configuration.lastLaw());
   }
 }

@@ -3,7 +3,6 @@ package cutline.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import tlc2.TLC;
 
 /**
@@ -35,55 +33,24 @@ record Tlc(String output, boolean finished, Optional<String> broken) {
   private static final Path SCRATCH = Path.of("target", "tlc");
   private static final Pattern BROKEN =
       Pattern.compile("Error: (?:Invariant|Action property) (\\w+) is violated");
-  private static final Pattern CHECKED = Pattern.compile("(?:INVARIANT|PROPERTY) (\\w+)\\s*");
-
-  static List<Path> configurations(String... directories) {
-    List<Path> all = new ArrayList<>();
-    for (String directory : directories) {
-      try (Stream<Path> files = Files.list(Path.of(directory))) {
-        files.filter(file -> file.toString().endsWith(".cfg")).sorted().forEach(all::add);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-    return all;
-  }
-
-  static String onlyLaw(Path configuration) throws IOException {
-    List<String> laws =
-        CHECKED
-            .matcher(Files.readString(configuration))
-            .results()
-            .map(result -> result.group(1))
-            .toList();
-    assertThat(laws).as("laws in %s", configuration).hasSize(1);
-    return laws.getFirst();
-  }
 
   /** Runs TLC until it has explored all states or found a broken law. */
-  static Tlc exhaust(Path configuration, Duration timeout)
+  static Tlc exhaust(Configuration configuration, Duration timeout)
       throws IOException, InterruptedException, URISyntaxException {
     return run(configuration, timeout, THOROUGH);
   }
 
   /** Like {@link #exhaust}, but faster if TLC finds a broken law within seconds. */
-  static Tlc find(Path configuration, Duration timeout)
+  static Tlc find(Configuration configuration, Duration timeout)
       throws IOException, InterruptedException, URISyntaxException {
     return run(configuration, timeout, QUICK);
   }
 
-  private static String model(Path configuration) {
-    return switch (configuration.getName(0).toString()) {
-      case "backup" -> "backup/Backup.tla";
-      case "compaction" -> "compaction/Compaction.tla";
-      default -> "Laws.tla";
-    };
-  }
-
-  private static Tlc run(Path configuration, Duration timeout, List<String> machine)
+  private static Tlc run(Configuration configuration, Duration timeout, List<String> machine)
       throws IOException, InterruptedException, URISyntaxException {
-    Path scratch = SCRATCH.resolve(configuration.toString().replace(".cfg", ""));
+    Path scratch = SCRATCH.resolve(configuration.name());
     Files.createDirectories(scratch);
+    Path file = Files.writeString(scratch.resolve("system.cfg"), configuration.text());
     Path log = scratch.resolve("output.txt");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -105,8 +72,8 @@ record Tlc(String output, boolean finished, Optional<String> broken) {
             "-metadir",
             scratch.resolve("states").toString(),
             "-config",
-            configuration.toString(),
-            model(configuration)));
+            file.toString(),
+            configuration.model()));
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
