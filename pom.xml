@@ -125,8 +125,6 @@
     <test.parallel>false</test.parallel>
     <!-- Tests provoke warnings, which belong in target/*-reports and not in the build's log. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <!-- Set by verification/coverage. -->
-    <test.agent />
 
     <!-- Static checks -->
     <error-prone.version>2.54.0</error-prone.version>
@@ -495,7 +493,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <useModulePath>false</useModulePath>
-            <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC ${test.compiler} ${test.agent}</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC ${test.compiler}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
             <forkedProcessTimeoutInSeconds>${test.moduleTimeoutSeconds}</forkedProcessTimeoutInSeconds>
@@ -532,7 +530,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <useModulePath>false</useModulePath>
-            <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC ${test.compiler} ${test.agent}</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC ${test.compiler}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
             <forkedProcessTimeoutInSeconds>${test.moduleTimeoutSeconds}</forkedProcessTimeoutInSeconds>

@@ -40,7 +40,6 @@ jobs:
         with:
           name: ${{ matrix.job }}
           path: |
-            target/coverage/report
             library/*/target/pit-reports
             verification/fuzz/target/crash-*
           if-no-files-found: ignore

@@ -47,7 +47,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The contract tests for every transport and store. -->
+            <!-- The contract tests for every transport and store, and the simulated World. -->
             <id>contract</id>
             <goals>
               <goal>test-jar</goal>
@@ -60,6 +60,7 @@
               </archive>
               <includes>
                 <include>cutline/runtime/contract/*.class</include>
+                <include>cutline/runtime/node/*.class</include>
               </includes>
             </configuration>
           </execution>

@@ -2,10 +2,19 @@ package cutline.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.rocksdb.CrashingStore.When;
+import cutline.core.SnapshotResult;
+import cutline.runtime.node.FragileStore;
+import cutline.runtime.node.World;
+import cutline.runtime.node.World.Mix;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,43 +26,65 @@ import org.junit.jupiter.params.provider.FieldSource;
  */
 class NodeOnDiskTest {
 
-  private static final List<When> WHEN = List.of(When.values());
+  /** When a process crashes, relative to a write. */
+  private enum When {
+    BEFORE,
+    WITHIN,
+    AFTER
+  }
 
   static final long[] SEEDS =
       LongStream.rangeClosed(1, Integer.getInteger("cutline.repeat", 1)).toArray();
-  static final List<String> VICTIMS = DiskSystem.names();
+  static final List<String> NAMES = List.of("A", "B", "Zürich");
 
   @TempDir(factory = MemoryDisk.class)
   Path temp;
 
+  private final Map<String, FragileStore> stores = new TreeMap<>();
+  private int directories;
+
+  @AfterEach
+  void closeStores() {
+    stores.values().forEach(FragileStore::close);
+  }
+
+  private FragileStore newStore(String name, Random random, IntPredicate tears) {
+    var store = new FragileStore(new TornStore(temp.resolve("" + directories++), random, tears));
+    stores.put(name, store);
+    return store;
+  }
+
+  private static long withMoneyInFlight(List<? extends SnapshotResult<?, ?>> snapshots) {
+    return snapshots.stream().filter(snapshot -> !snapshot.channels().isEmpty()).count();
+  }
+
   @ParameterizedTest
   @FieldSource("SEEDS")
   @Tag("repeated")
-  void nothingIsLostInManyRandomCrashes(long seed) throws Exception {
-    try (DiskSystem system = new DiskSystem(temp, seed)) {
-      for (int turn = 0; turn < 50; turn++) {
-        system.run(30);
-        system.request(system.anyone().name, "request " + turn);
-        if (system.random.nextBoolean()) {
-          system.anyone().crash();
-        } else {
-          system.anyone().store.crashSoon(WHEN.get(system.random.nextInt(WHEN.size())));
-        }
-      }
-      int inFlight = system.settle().audit();
-      assertThat(system.crashes()).isGreaterThan(25);
-      assertThat(system.snapshots()).isEqualTo(50);
-      assertThat(inFlight).isGreaterThan(system.snapshots() / 3);
-    }
+  void nothingIsLostInManyRandomCrashes(long seed) {
+    Random random = new Random(seed);
+    NAMES.forEach(name -> newStore(name, random, commit -> commit < 100 && commit % 20 == 0));
+    World world = new World(seed, stores).run(1_500, new Mix(300, 30, 0, 30, 0));
+    List<? extends SnapshotResult<?, ?>> snapshots = world.settle().repeatRequests().audit();
+    assertThat(world.restarts()).isGreaterThan(25);
+    assertThat(snapshots).hasSizeGreaterThan(25);
+    assertThat(withMoneyInFlight(snapshots)).isGreaterThan(snapshots.size() / 3);
   }
 
-  private DiskSystem history(String victim, int commit, When when, String trial) throws Exception {
-    DiskSystem system = new DiskSystem(temp.resolve(trial), 1);
-    system.host(victim).store.crashAt(commit, when);
-    system.run(100);
-    system.request("A", "first");
-    system.request("B", "second");
-    return system.run(200).settle();
+  /** If {@code commit} is 0, nobody crashes. */
+  private World history(String victim, int commit, When when) {
+    closeStores();
+    for (String name : NAMES) {
+      int fatal = name.equals(victim) ? commit : 0;
+      var store = newStore(name, new Random(commit), each -> each == fatal && when == When.WITHIN);
+      store.crashBefore(when == When.BEFORE ? fatal : 0);
+      store.crashAfter(when == When.AFTER ? fatal : 0);
+    }
+    Mix payments = new Mix(500, 0, 0, 0, 0);
+    World world = new World(1, stores).run(100, payments);
+    world.request("A", "first");
+    world.request("B", "second");
+    return world.run(200, payments).settle().repeatRequests();
   }
 
   /**
@@ -61,27 +92,20 @@ class NodeOnDiskTest {
    * commit.
    */
   @ParameterizedTest
-  @FieldSource("VICTIMS")
+  @FieldSource("NAMES")
   @Tag("endurance")
-  void nothingIsLostInACrashAtAnyWrite(String victim) throws Exception {
-    int commits;
-    try (DiskSystem system = history(victim, 0, When.BEFORE, "none")) {
-      commits = system.host(victim).store.commits();
-      assertThat(system.crashes()).isZero();
-    }
+  void nothingIsLostInACrashAtAnyWrite(String victim) {
+    assertThat(history(victim, 0, When.BEFORE).restarts()).isZero();
+    int commits = Objects.requireNonNull(stores.get(victim)).commits();
     assertThat(commits).isGreaterThan(25);
-    int snapshots = 0;
-    int inFlight = 0;
+    long inFlight = 0;
     for (int commit = 1; commit <= commits; commit++) {
-      for (When when : WHEN) {
-        try (DiskSystem system = history(victim, commit, when, when + " " + commit)) {
-          assertThat(system.crashes()).as("%s commit %d", when, commit).isEqualTo(1);
-          inFlight += system.audit();
-          snapshots += system.snapshots();
-        }
+      for (When when : When.values()) {
+        World world = history(victim, commit, when);
+        assertThat(world.restarts()).as("%s commit %d", when, commit).isEqualTo(1);
+        inFlight += withMoneyInFlight(world.audit());
       }
     }
-    assertThat(snapshots).isEqualTo(2 * 3 * commits);
-    assertThat(inFlight).isGreaterThan(snapshots / 2);
+    assertThat(inFlight).as("of %d snapshots", 6 * commits).isGreaterThan(3L * commits);
   }
 }

@@ -391,9 +391,6 @@ public final class Outbox {
     return early != null && (late == null || FIRST_DUE.compare(early, late) < 0) ? earlier : next;
   }
 
-  long bytesInFlight() {
-    return bytesInFlight;
-  }
 
   long nextDue() {
     OutboxEntry first = first().peek();

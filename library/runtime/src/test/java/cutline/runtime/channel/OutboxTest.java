@@ -59,7 +59,7 @@ class OutboxTest {
     assertThat(transmitted(25)).containsExactly(3);
     assertThat(transmitted(30)).containsExactly(1);
     assertThat(outbox.nextDue()).isEqualTo(Long.MAX_VALUE);
-    assertThat(outbox.bytesInFlight()).isEqualTo(40);
+    outbox.checkInvariants();
   }
 
   @Test
@@ -77,7 +77,7 @@ class OutboxTest {
     assertThat(transmitted(0)).containsExactly(1, 2, 3, 4);
     outbox.acknowledge(received(1, 3));
     assertThat(outbox.acknowledged()).isEqualTo(1);
-    assertThat(outbox.bytesInFlight()).isEqualTo(20);
+    outbox.checkInvariants();
     assertThat(outbox.unacknowledgedMessages())
         .extracting(held -> (int) held[0])
         .containsExactly(2, 4, 5);
@@ -85,12 +85,12 @@ class OutboxTest {
     assertThat(outbox.hasAcknowledgedMoreThan(received(1))).isTrue();
     assertThat(outbox.hasAcknowledgedMoreThan(received(2))).isTrue();
     outbox.resume(received(1, 3));
-    assertThat(outbox.bytesInFlight()).isZero();
+    outbox.checkInvariants();
     assertThat(transmitted(0)).containsExactly(2, 4);
-    assertThat(outbox.bytesInFlight()).isEqualTo(20);
+    outbox.checkInvariants();
     outbox.acknowledge(received(4));
     assertThat(outbox.acknowledged()).isEqualTo(4);
-    assertThat(outbox.bytesInFlight()).isZero();
+    outbox.checkInvariants();
     assertThat(transmitted(50)).containsExactly(5);
   }
 
@@ -101,7 +101,7 @@ class OutboxTest {
     outbox.acknowledge(received(0, 2));
     outbox.acknowledge(received(0, 2));
     outbox.acknowledge(received(0));
-    assertThat(outbox.bytesInFlight()).isEqualTo(20);
+    outbox.checkInvariants();
     assertThat(outbox.unacknowledgedMessages()).hasSize(2);
   }
 

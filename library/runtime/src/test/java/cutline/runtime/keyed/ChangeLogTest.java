@@ -1,5 +1,6 @@
 package cutline.runtime.keyed;
 
+import cutline.runtime.node.FragileStore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,7 +26,7 @@ class ChangeLogTest {
 
   /** A process with keyed state, and the entries that it should have. */
   private static final class Owner {
-    final CrashingStore store = new CrashingStore();
+    final FragileStore store = new FragileStore();
     BufferedStore buffered = new BufferedStore(store);
     KeyedState keyed = new KeyedState(buffered, new Cuts(buffered, 100, _ -> {}));
     Map<String, String> committed = new TreeMap<>();
@@ -102,7 +103,8 @@ class ChangeLogTest {
     Random random = new Random(seed);
     Owner process = new Owner();
     process.writeRows(300);
-    process.store.commitsLeft = commits;
+    int fatal = process.store.commits() + commits + 1;
+    process.store.failAt(fatal);
     List<Map<String, String>> cuts = new ArrayList<>();
     try {
       process.start();
@@ -121,10 +123,10 @@ class ChangeLogTest {
         }
       }
     } catch (StoreException crash) {
-      assertThat(crash).hasMessage("crash");
+      assertThat(crash).hasMessage("the disk is full");
     }
-    boolean hasCrashed = process.store.commitsLeft < 0;
-    process.store.commitsLeft = Integer.MAX_VALUE;
+    boolean hasCrashed = process.store.commits() >= fatal;
+    process.store.failAt(0);
     process.start();
     process.commit();
     assertThat(process.rows()).isEmpty();

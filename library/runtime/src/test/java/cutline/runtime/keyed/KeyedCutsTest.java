@@ -1,5 +1,6 @@
 package cutline.runtime.keyed;
 
+import cutline.runtime.node.FragileStore;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,7 +27,7 @@ class KeyedCutsTest {
 
   private static final SnapshotId FIRST = new SnapshotId("A", 1, 1);
 
-  private final CrashingStore store = new CrashingStore();
+  private final FragileStore store = new FragileStore();
   private final BufferedStore buffered = new BufferedStore(store);
   private final Map<SnapshotId, Cuts.Use> uses = new HashMap<>();
   private KeyedState keyed = load(buffered);
@@ -69,7 +70,6 @@ class KeyedCutsTest {
   }
 
   private void restart() throws Exception {
-    store.commitsLeft = Integer.MAX_VALUE;
     keyed = load(buffered);
     keyed.finishRestore();
     keyed.cuts().update(each -> requireNonNull(uses.get(each)));
@@ -104,9 +104,9 @@ class KeyedCutsTest {
     set(5_000, 2);
     cut(1);
     commit();
-    store.commitsLeft = 1 + commits;
+    store.failAt(store.commits() + 2 + commits);
 
-    assertThatThrownBy(() -> restore(FIRST, true)).hasMessage("crash");
+    assertThatThrownBy(() -> restore(FIRST, true)).hasMessage("the disk is full");
     restart();
 
     assertAllAre(1);
@@ -180,9 +180,9 @@ class KeyedCutsTest {
     cut(1);
     overwriteAll(3);
     cut(16, Cuts.Use.RELEASED);
-    store.commitsLeft = commits;
+    store.failAt(store.commits() + 1 + commits);
 
-    assertThatThrownBy(this::commit).hasMessage("crash");
+    assertThatThrownBy(this::commit).hasMessage("the disk is full");
     restart();
 
     restore(new SnapshotId("A", 1, 3), true);

@@ -6,16 +6,23 @@ import cutline.runtime.store.Store;
 import java.util.function.BiConsumer;
 
 /**
- * An in-memory store that keeps its data when its process crashes. Tests can choose the commit at
- * which the process crashes.
+ * A store that keeps its data when its process crashes. Tests can choose the commit at which the
+ * process crashes, and see how the store was used.
  */
-final class FragileStore implements Store {
+public final class FragileStore implements Store {
 
-  static final class Crash extends RuntimeException {
+  public static final class Crash extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
-  private final MemoryStore durable = new MemoryStore();
+  public int largeBatch = Store.super.largeBatch();
+
+  /** The most bytes that a commit's values have had. */
+  public long largestCommit;
+
+  public int scans;
+
+  private final Store durable;
   private int crashBefore;
   private int crashAfter;
   private int failAt;
@@ -24,8 +31,17 @@ final class FragileStore implements Store {
   private boolean hasAcceptedLoss;
   private Runnable onCommit = () -> {};
 
+  public FragileStore() {
+    this(new MemoryStore());
+  }
+
+  /** {@code durable} must open again by itself when it is used after {@link #close}. */
+  public FragileStore(Store durable) {
+    this.durable = durable;
+  }
+
   /** Simulates a crash right before the commit with this number, counted from 1. */
-  void crashBefore(int commit) {
+  public void crashBefore(int commit) {
     crashBefore = commit;
   }
 
@@ -33,11 +49,11 @@ final class FragileStore implements Store {
    * Simulates a crash right after this commit, before the process learns that the commit has
    * succeeded.
    */
-  void crashAfter(int commit) {
+  public void crashAfter(int commit) {
     crashAfter = commit;
   }
 
-  void failAt(int commit) {
+  public void failAt(int commit) {
     failAt = commit;
   }
 
@@ -45,7 +61,7 @@ final class FragileStore implements Store {
     onCommit = action;
   }
 
-  int commits() {
+  public int commits() {
     return commits;
   }
 
@@ -90,17 +106,19 @@ final class FragileStore implements Store {
 
   FragileStore copy() {
     FragileStore copy = new FragileStore();
-    Batch all = new Batch();
-    durable.scan("", all::put);
-    copy.durable.commit(all);
+    copy.replace(this);
     return copy;
   }
 
-  void replace(FragileStore copy) {
+  void replace(FragileStore other) {
     Batch all = new Batch();
     all.deletePrefix("");
-    copy.durable.scan("", all::put);
-    durable.commit(all);
+    other.scan("", all::put);
+    try {
+      durable.commit(all);
+    } catch (StoreException e) {
+      throw new AssertionError(e);
+    }
   }
 
   @Override
@@ -113,6 +131,9 @@ final class FragileStore implements Store {
     if (commits == failAt) {
       throw new StoreException("the disk is full");
     }
+    long bytes =
+        batch.changes().values().stream().mapToLong(each -> each == null ? 0 : each.length).sum();
+    largestCommit = Math.max(largestCommit, bytes);
     durable.commit(batch);
     if (commits == crashAfter) {
       throw new Crash();
@@ -121,7 +142,17 @@ final class FragileStore implements Store {
 
   @Override
   public void scan(String prefix, BiConsumer<String, byte[]> visitor) {
-    durable.scan(prefix, visitor);
+    scans++;
+    try {
+      durable.scan(prefix, visitor);
+    } catch (StoreException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Override
+  public int largeBatch() {
+    return largeBatch;
   }
 
   byte[] get(String wanted) {
@@ -143,5 +174,7 @@ final class FragileStore implements Store {
   }
 
   @Override
-  public void close() {}
+  public void close() {
+    durable.close();
+  }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests what only this network does. {@link MemoryContractTest} has the rules of every transport. */
 class MemoryNetworkTest {
 
   private static class End implements Transport.Receiver {
@@ -133,44 +134,7 @@ class MemoryNetworkTest {
     assertThat(accepted.getFirst().connection.remote()).isEqualTo("A");
   }
 
-  @Test
-  void dialingFailsWithoutAListener() {
-    Dial dial = new Dial();
-    network.transport("A").dial("C", dial);
-    assertThat(dial.failures).containsExactly("no process is listening as C");
-    assertThat(dial.end).isNull();
-  }
 
-  @Test
-  void bothSidesMaySendWhileTheConnectionIsMade() {
-    network.listen(
-        "B",
-        connection -> {
-          End end = accept(new End(connection));
-          end.send("welcome");
-          return end;
-        });
-    network
-        .transport("A")
-        .dial(
-            "B",
-            new Transport.Dialer() {
-              @Override
-              public Transport.Receiver connected(Connection connection) {
-                End end = new End(connection);
-                end.send("hello");
-                accepted.add(end);
-                return end;
-              }
-
-              @Override
-              public void failed(DialFailure failure) {
-                throw new AssertionError(failure);
-              }
-            });
-    assertThat(accepted.getFirst().told).containsExactly("welcome", ".");
-    assertThat(accepted.getLast().told).containsExactly("hello", ".");
-  }
 
   @Test
   void aLongExchangeNeedsNoDeepStack() {
@@ -206,75 +170,9 @@ class MemoryNetworkTest {
     };
   }
 
-  @Test
-  void invalidFramesAreNotSent() {
-    End a = dial("A");
-    for (int size : new int[] {0, Connection.MAX_FRAME + 1}) {
-      assertThatThrownBy(() -> a.connection.send(List.of(new byte[size])))
-          .isInstanceOf(IllegalArgumentException.class);
-    }
-    a.connection.send(List.of(new byte[Connection.MAX_FRAME]));
-  }
 
-  @Test
-  void aCloseIsReportedOnceAtBothEnds() {
-    End a = dial("A");
-    End b = accepted.getFirst();
-    a.send("last words");
-    a.connection.close();
-    a.connection.close();
-    b.connection.close();
-    network.cut("A", "B");
-    a.send("too late");
-    b.send("too late");
-    assertThat(b.told).containsExactly("last words", ".", "closed");
-    assertThat(a.told).containsExactly("closed");
-  }
 
-  @Test
-  void aMalformedFrameEndsOnlyItsConnection() {
-    network.listen(
-        "B",
-        connection ->
-            accept(
-                new End(connection) {
-                  @Override
-                  public void received(byte[] frame) throws MalformedException {
-                    super.received(frame);
-                    if (frame.length == 3) {
-                      throw new MalformedException("three bytes");
-                    }
-                  }
-                }));
-    End bad = dial("A");
-    End good = dial("A");
-    bad.send("good", "bad", "late");
-    good.send("good");
-    assertThat(accepted.getFirst().told).containsExactly("good", "bad", ".", "closed");
-    assertThat(bad.told).containsExactly("closed");
-    assertThat(accepted.getLast().told).containsExactly("good", ".");
-    assertThat(good.told).isEmpty();
-  }
 
-  @Test
-  void aLastFrameArrivesAndNothingAfterIt() {
-    network.listen(
-        "B",
-        connection ->
-            accept(
-                new End(connection) {
-                  @Override
-                  public void received(byte[] frame) throws MalformedException {
-                    super.received(frame);
-                    send("farewell");
-                    connection.close();
-                  }
-                }));
-    End a = dial("A");
-    a.send("one", "two");
-    assertThat(accepted.getFirst().told).containsExactly("one", ".", "closed");
-    assertThat(a.told).containsExactly("farewell", ".", "closed");
-  }
 
   @Test
   void aCutEndsTheConnectionsOfTheTwo() {
@@ -302,19 +200,6 @@ class MemoryNetworkTest {
     assertThat(dial.failures).hasSize(1);
   }
 
-  @Test
-  void pausedReadingDelaysFramesButLosesNone() {
-    End a = dial("A");
-    End b = accepted.getFirst();
-    b.connection.pauseReading();
-    a.send("one");
-    a.send("two");
-    b.send("writing goes on");
-    assertThat(b.told).isEmpty();
-    assertThat(a.told).hasSize(2);
-    b.connection.resumeReading();
-    assertThat(b.told).containsExactly("one", ".", "two", ".");
-  }
 
   @Test
   void framesSentBeforeTheCloseWaitForAPausedEnd() {
@@ -341,77 +226,6 @@ class MemoryNetworkTest {
     assertThat(b.told).containsExactly("closed");
   }
 
-  @Test
-  void aPausedEndMayBeClosed() {
-    End a = dial("A");
-    End b = accepted.getFirst();
-    b.connection.pauseReading();
-    a.send("unheard");
-    b.send("last words");
-    b.connection.close();
-    b.connection.resumeReading();
-    assertThat(a.told).containsExactly("last words", ".", "closed");
-    assertThat(b.told).containsExactly("closed");
-  }
 
-  /**
-   * Checks that the frames from each sending thread arrive in order, and that no two calls overlap.
-   */
-  private static final class Counting implements Transport.Receiver {
-    final int[] next = new int[4];
-    final AtomicInteger inside = new AtomicInteger();
-    volatile boolean broken;
-    volatile int count;
 
-    @Override
-    public void received(byte[] frame) {
-      broken |= inside.incrementAndGet() != 1;
-      ByteBuffer in = ByteBuffer.wrap(frame);
-      broken |= in.getInt(4) != next[in.getInt(0)]++;
-      inside.decrementAndGet();
-    }
-
-    @Override
-    public void batchEnd() {
-      count = Arrays.stream(next).sum();
-    }
-
-    @Override
-    public void closed() {
-      broken = true;
-    }
-  }
-
-  @Test
-  void eachThreadsFramesStayInOrder() {
-    Counting counting = new Counting();
-    Connection[] paused = new Connection[1];
-    network.listen(
-        "B",
-        connection -> {
-          paused[0] = connection;
-          return counting;
-        });
-    End a = dial("A");
-    int each = 5_000;
-    for (int thread = 0; thread < 4; thread++) {
-      int name = thread;
-      Thread.ofPlatform()
-          .start(() -> {
-            for (int number = 0; number < each; number++) {
-              if (number % 100 == 0) {
-                paused[0].pauseReading();
-              }
-              byte[] frame = ByteBuffer.allocate(8).putInt(name).putInt(number).array();
-              a.connection.send(List.of(frame));
-              if (number % 10 == 0) {
-                paused[0].resumeReading();
-              }
-            }
-            paused[0].resumeReading();
-          });
-    }
-    await().until(() -> counting.count == 4 * each);
-    assertThat(counting.broken).isFalse();
-  }
 }

@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * something has arrived or {@link Engine#nextStep} is due. So if an engine doesn't ask to be woken
  * up in time, a test fails.
  */
-final class World {
+public final class World {
 
   static final int SHARE = 1_000;
   static final Duration LONG = Duration.ofDays(1);
@@ -87,16 +87,16 @@ final class World {
    * The probabilities of transfers, requests and faults in one turn of {@link #run}, in
    * thousandths. {@code padding} is the maximum number of extra bytes in a message.
    */
-  record Mix(int pay, int snapshot, int restore, int cut, int crash, int padding) {
+  public record Mix(int pay, int snapshot, int restore, int cut, int crash, int padding) {
 
-    Mix(int pay, int snapshot, int cut, int crash, int padding) {
+    public Mix(int pay, int snapshot, int cut, int crash, int padding) {
       this(pay, snapshot, 0, cut, crash, padding);
     }
   }
 
   final class Host {
     final String name;
-    final FragileStore store = new FragileStore();
+    final FragileStore store;
     final Told told = new Told();
     final Map<String, Initiation> initiations = new LinkedHashMap<>();
 
@@ -108,8 +108,9 @@ final class World {
 
     private long epoch;
 
-    Host(String name) {
+    Host(String name, FragileStore store) {
       this.name = name;
+      this.store = store;
     }
 
     private Purse purse(long balance) {
@@ -201,12 +202,33 @@ final class World {
       PurseCodec codec,
       Purse.Habit habit,
       Function<NodeConfig, NodeConfig> configuration) {
+    this(seed, topology, codec, habit, configuration, _ -> new FragileStore());
+  }
+
+  /** Creates a process with FIFO channels for each of these stores. */
+  public World(long seed, Map<String, FragileStore> stores) {
+    this(
+        seed,
+        Topology.complete(stores.keySet(), ChannelOrder.FIFO),
+        new PurseCodec(0),
+        Purse.Habit.KEEP,
+        config -> config,
+        name -> Objects.requireNonNull(stores.get(name)));
+  }
+
+  private World(
+      long seed,
+      Topology topology,
+      PurseCodec codec,
+      Purse.Habit habit,
+      Function<NodeConfig, NodeConfig> configuration,
+      Function<String, FragileStore> stores) {
     this.random = new Random(seed);
     this.topology = topology;
     this.codec = codec;
     this.habit = habit;
     this.configuration = configuration;
-    topology.names().forEach(name -> hosts.put(name, new Host(name)));
+    topology.names().forEach(name -> hosts.put(name, new Host(name, stores.apply(name))));
     topology.names().forEach(this::start);
   }
 
@@ -261,6 +283,7 @@ final class World {
       host.engine = engine;
       network.listen(name, Endpoint.of(engine));
     } catch (FragileStore.Crash e) {
+      host.store.close();
       start(name); // A start commits if it has to finish a restore.
     } catch (Store.StoreException e) {
       throw new AssertionError(e);
@@ -295,6 +318,7 @@ final class World {
     Host host = host(name);
     network.leave(name);
     host.engine = null;
+    host.store.close();
     host.pending.clear();
     hosts.keySet().stream().filter(other -> !other.equals(name)).forEach(o -> lose(o, name));
   }
@@ -509,7 +533,7 @@ final class World {
     runUntil(now + time.toNanos());
   }
 
-  World settle() {
+  public World settle() {
     for (int round = 0; ; round++) {
       assertThat(round).as("rounds without coming to rest").isLessThan(100_000);
       hosts.values().stream().filter(host -> !host.isUp()).forEach(host -> start(host.name));
@@ -519,7 +543,7 @@ final class World {
     }
   }
 
-  World run(int turns, Mix mix) {
+  public World run(int turns, Mix mix) {
     for (int turn = 0; turn < turns; turn++) {
       Host anyone = host(topology.name(random.nextInt(topology.size())));
       int choice = random.nextInt(1_000);
@@ -612,7 +636,7 @@ final class World {
     return states;
   }
 
-  void request(String name, String request) {
+  public void request(String name, String request) {
     requests.put(request, name);
     host(name).initiate(request, LONG);
   }
@@ -621,7 +645,7 @@ final class World {
    * Repeats every request whose decision hasn't been reported. Does this twice, because a planned
    * crash may interrupt the first attempt.
    */
-  World repeatRequests() {
+  public World repeatRequests() {
     for (int round = 0; round < 2; round++) {
       requests.forEach((request, name) -> {
         if (host(name).told.decisionsOn(request).isEmpty()) {
@@ -633,7 +657,13 @@ final class World {
     return this;
   }
 
-  List<SnapshotResult<State, Coins>> audit() {
+  /** Returns how often processes have started again. */
+  public int restarts() {
+    return hosts.values().stream().mapToInt(host -> host.incarnations - 1).sum();
+  }
+
+  /** Checks that no coin is lost or duplicated, and returns the requested snapshots, all exact. */
+  public List<SnapshotResult<State, Coins>> audit() {
     Audit audit = new Audit(topology, (long) SHARE * topology.size());
     audit.atRest(states());
     List<SnapshotResult<State, Coins>> snapshots = new ArrayList<>();

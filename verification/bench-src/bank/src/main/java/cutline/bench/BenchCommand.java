@@ -69,10 +69,6 @@ public final class BenchCommand implements Callable<Integer> {
               "the library's rates with its state in PostgreSQL, compared with RocksDB",
               StoreComparison::measure),
           new Benchmark(
-              List.of("aging"),
-              "PostgreSQL's size during a steady load, and its rates afterwards",
-              StoreComparison::measureAging),
-          new Benchmark(
               List.of("peers.flink"),
               "snapshots compared with Apache Flink's checkpoints",
               FlinkComparison::measure),

@@ -85,7 +85,6 @@ public final class KeyedLoad {
             case "sustained" -> sustainedRate();
             case "commit" -> medianCommitDelay();
             case "single" -> rateOfSingleUpdates();
-            case "steady" -> minuteOfSteadyLoad();
             case "check" -> checkSnapshot();
             default -> throw new IllegalArgumentException("unknown command: " + command);
           };
@@ -206,9 +205,6 @@ public final class KeyedLoad {
         FULL_SPEED_ROUND);
   }
 
-  private long minuteOfSteadyLoad() throws Exception {
-    return rate(this::steadyLoad, Duration.ofMinutes(1));
-  }
 
   private List<Deposit> randomDeposits(int from, int count, int dollars, long due) {
     List<Deposit> deposits = new ArrayList<>(count);
