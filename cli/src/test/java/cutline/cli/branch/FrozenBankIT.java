@@ -9,70 +9,87 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Opens what the release 133a6700 has stored, in {@code verification/frozen/write}: two banks that
- * were killed with money in flight. If a change breaks this test, users' banks break, too, so never
- * replace these files.
+ * Opens what each release has stored, in {@code verification/frozen/write}: two banks that were
+ * killed with money in flight. If a change breaks this test, users' banks break, too, so never
+ * replace these files. The bank {@code earlier} is older than 133a6700.
  */
 @Tag("long")
 class FrozenBankIT {
 
-  private static final Path FROZEN = Path.of("src/test/frozen-data/133a6700");
+  private static final Path FROZEN = Path.of("src/test/frozen-data");
 
   @TempDir private Path directory;
 
-  @BeforeEach
-  void copy() throws Exception {
-    try (Stream<Path> files = Files.walk(FROZEN)) {
+  private Path copy(String release) throws Exception {
+    Path from = FROZEN.resolve(release);
+    Path to = directory.resolve("data");
+    try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.toList()) {
-        Files.copy(file, directory.resolve("data").resolve(FROZEN.relativize(file)));
+        Files.copy(file, to.resolve(from.relativize(file)));
       }
     }
+    return to;
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"events.ndjson", "directories-A.ndjson directories-B.ndjson"})
-  void theLogsProveTheSnapshots(String logs) {
-    Stream<String> files = Stream.of(logs.split(" ")).map(name -> "" + FROZEN.resolve(name));
-    CommandResult check =
-        CommandResult.run(Stream.concat(Stream.of("check"), files).toArray(String[]::new));
-    assertThat(check.out())
-        .containsPattern("A.1.1 .* in flight \\$446 .* consistent")
-        .containsPattern("B.1.1 .* in flight \\$461 .* consistent");
+  @CsvSource({
+    "133a6700, A.1.1, 446",
+    "133a6700, B.1.1, 461",
+    "33aa115a, B.1.1, 273",
+    "33aa115a, B.1.2, 608"
+  })
+  void theLogsProveTheSnapshots(String release, String id, int inFlight) {
+    String logs = FROZEN.resolve(release) + "/";
+    assertThat(
+            List.of(
+                CommandResult.run("check", logs + "events.ndjson"),
+                CommandResult.run(
+                    "check", logs + "directories-A.ndjson", logs + "directories-B.ndjson")))
+        .allSatisfy(check ->
+            assertThat(check.out())
+                .containsPattern(id + " .* in flight \\$" + inFlight + " .* consistent"));
   }
 
-  @Test
-  void branchesResumeFromTheirDirectories() throws Exception {
-    assertResumeAndRestore("rocksdb", "directories-snapshots", "$446 from B to A");
+  @ParameterizedTest
+  @CsvSource({
+    "earlier, snapshots, A.1.1, $49 from B to A",
+    "133a6700, directories-snapshots, A.1.1, $446 from B to A",
+    "33aa115a, directories-snapshots, B.1.1, $273 from A to B"
+  })
+  void branchesResumeFromTheirDirectories(
+      String release, String archive, String id, String inFlight) throws Exception {
+    assertResumeAndRestore("rocksdb", copy(release).resolve(archive), id, inFlight);
   }
 
-  @Test
-  void branchesResumeFromTheirDatabase() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"133a6700, $369 from B to A", "33aa115a, $270 from B to A"})
+  void branchesResumeFromTheirDatabase(String release, String inFlight) throws Exception {
+    Path data = copy(release);
     try (PostgresCluster server = new PostgresCluster()) {
       server.create("bank");
       try (Connection connection =
           DriverManager.getConnection(server.jdbcUrl("bank", PostgresCluster.OWNER))) {
-        connection.createStatement().execute(Files.readString(FROZEN.resolve("database.sql")));
+        connection.createStatement().execute(Files.readString(data.resolve("database.sql")));
       }
       String url =
           "%s?currentSchema=public&password=%s"
               .formatted(server.url("bank", PostgresCluster.OWNER), PostgresCluster.PASSWORD);
-      assertResumeAndRestore(url, "database-snapshots", "$369 from B to A");
+      assertResumeAndRestore(url, data.resolve("database-snapshots"), "A.1.1", inFlight);
     }
   }
 
-  private void assertResumeAndRestore(String store, String snapshots, String inFlight)
+  private void assertResumeAndRestore(String store, Path snapshots, String id, String inFlight)
       throws Exception {
-    String archive = "--archive=" + directory.resolve("data").resolve(snapshots);
-    assertThat(CommandResult.run("snapshot", "show", "A.1.1", archive).out()).contains(inFlight);
+    String archive = "--archive=" + snapshots;
+    assertThat(CommandResult.run("snapshot", "show", id, archive).out()).contains(inFlight);
     try (Program a = branch("A", store);
         Program b = branch("B", store)) {
       Path branches = directory.resolve("branches.txt");
@@ -81,8 +98,7 @@ class FrozenBankIT {
       assertExact(branches);
 
       CommandResult restore =
-          CommandResult.run(
-              "snapshot", "restore", "A.1.1", archive, "--bank=127.0.0.1:" + a.port());
+          CommandResult.run("snapshot", "restore", id, archive, "--bank=127.0.0.1:" + a.port());
       assertThat(restore.exitCode()).as("%s", restore).isZero();
       assertExact(branches);
     }
