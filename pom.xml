@@ -113,6 +113,8 @@
     <test.repeat>1</test.repeat>
     <test.groups />
     <test.excludedGroups>long,endurance</test.excludedGroups>
+    <!-- .ci/run sets this if the backups' tests have already passed with the same inputs. -->
+    <backups.skipTests>false</backups.skipTests>
     <!-- These limits end a test that hangs, so they leave room for a very busy machine. JUnit interrupts the test. If the test
          ignores that, Surefire ends the module's tests after the second limit (0 for never). -->
     <test.timeout>15m</test.timeout>

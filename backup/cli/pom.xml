@@ -17,6 +17,8 @@
   <properties>
     <program.phase>package</program.phase>
     <archive.skip>false</archive.skip>
+    <skipTests>${backups.skipTests}</skipTests>
+    <skipITs>${backups.skipTests}</skipITs>
   </properties>
 
   <dependencies>

@@ -20,6 +20,8 @@
     <lint.options>-Xep:InlineFormatString:OFF</lint.options>
     <!-- Even in the long tests, other processes do most of the work. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <skipTests>${backups.skipTests}</skipTests>
+    <skipITs>${backups.skipTests}</skipITs>
   </properties>
 
   <dependencies>
