@@ -992,8 +992,8 @@
               <targetClasses>${mutation.classes}</targetClasses>
               <targetTests>${mutation.tests}</targetTests>
               <jvmArgs>${test.compiler},-Xmx2g</jvmArgs>
-              <!-- A large test fills a limit of its real size. PIT would repeat that for hundreds of mutants. -->
-              <excludedGroups>long,large,endurance</excludedGroups>
+              <!-- A large test is too slow to repeat for hundreds of mutants. -->
+              <excludedGroups>large,endurance</excludedGroups>
               <!-- Correct code behaves the same without its assertions. InvariantsTest tests a selection. -->
               <avoidCallsTo>cutline.core.Invariant,cutline.runtime.Invariant</avoidCallsTo>
               <excludedMethods>checkInvariants,checkPositions,checkHeld,checkQueues,checkCanRestore,mayBecome</excludedMethods>

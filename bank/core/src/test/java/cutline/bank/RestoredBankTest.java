@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class RestoredBankTest {
 
   private static final long TOTAL = 4_001;
@@ -141,7 +142,6 @@ class RestoredBankTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"A", "B", "D"})
-  @Tag("long")
   void killsNeverLeaveAPartialRestore(String victim) throws Exception {
     BankSnapshot snapshot = snapshot();
     long epoch = 0;

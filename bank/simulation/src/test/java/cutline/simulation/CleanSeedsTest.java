@@ -69,6 +69,7 @@ class CleanSeedsTest {
   }
 
   @Test
+  @Tag("long")
   void everyKindOfFaultHappens() {
     Set<Class<?>> operations = new HashSet<>();
     Set<Operation.Manner> manners = EnumSet.noneOf(Operation.Manner.class);

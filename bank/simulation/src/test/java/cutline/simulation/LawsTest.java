@@ -27,6 +27,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,7 @@ class LawsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void everyLawCanBeBroken(Law law) {
     switch (law) {
       case MONEY_CONSERVED -> breakWithUnexplainedMoney();

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("long")
 class PlantedBugsTest {
 
   private static final long MAX_SCHEDULES = 5_000;
@@ -156,7 +157,6 @@ class PlantedBugsTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("long")
   void everyBugIsFoundOnNonFifoChannelsToo(Bug bug) {
     Optional<String> reason = bug.cannotShowOn(ChannelMode.NON_FIFO);
     if (reason.isEmpty()) {
@@ -228,7 +228,6 @@ class PlantedBugsTest {
   }
 
   @Test
-  @Tag("long")
   void mostLawsCatchABug() {
     Set<Law> unbroken =
         EnumSet.of(

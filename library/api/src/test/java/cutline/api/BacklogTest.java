@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 @ExtendWith(QuietLog.class)
+@Tag("long")
 class BacklogTest {
 
   private static final Codec<Integer, Integer> CODEC = Codec.json(Integer.class, Integer.class);
@@ -194,7 +195,6 @@ class BacklogTest {
   }
 
   @Test
-  @Tag("long")
   void aCycleFinishesAlthoughBothChannelsOverflow() throws IOException {
     int depth = 18;
     atA.handler = doubling("B");

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * must get the same content, or else fail and leave the value for the type that wrote it.
  */
 @Tag("repeated")
+@Tag("long")
 class ChangedTypeTest {
 
   private static final int SEEDS = 6 * Integer.getInteger("cutline.repeat", 1);

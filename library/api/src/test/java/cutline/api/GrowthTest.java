@@ -20,6 +20,7 @@ import java.util.logging.SimpleFormatter;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -212,6 +213,7 @@ class GrowthTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"new", "startFrom", "leftover startFrom"})
+  @Tag("long")
   void theLogSaysWhatIsHappening(String origin) throws IOException {
     if (origin.equals("new")) {
       found(nodes);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ class GuideTest {
   private static final Path REFERENCE = TUTORIAL.resolveSibling("library-reference.md");
 
   @Test
+  @Tag("long")
   void theFirstProgramPrintsWhatTheGuideSays(@TempDir Path directory) throws Exception {
     String guide = Files.readString(TUTORIAL);
     Matcher blocks = Pattern.compile("(?s)```java\n(.*?)```.*?```\n(.*?)\n```").matcher(guide);

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -296,6 +297,7 @@ class NewSystemTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeThatHasMissedTheOutcomeOfARestoreConfirmsNoCall() throws IOException {
     stop();
     b = start(fresh("B", "AB"));

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -297,6 +298,7 @@ class StuckNodeTest {
   }
 
   @Test
+  @Tag("long")
   void aHungNodeFallsSilentAndContinuesWhenItsCodeReturns() throws IOException {
     hang();
     CompletableFuture<String> waiting = b.call((diary, _) -> diary.text);
@@ -310,6 +312,7 @@ class StuckNodeTest {
   }
 
   @Test
+  @Tag("long")
   void aHungNodeCanBeClosedAndItsCodeThenChangesNothing() throws IOException {
     hang();
     CompletableFuture<String> waiting = b.call((diary, _) -> diary.text);

@@ -39,6 +39,7 @@ class PlantedBugsTest {
   }
 
   @Test
+  @Tag("large")
   @Tag("long")
   void everyLawCatchesABug() {
     Set<Law> caught = EnumSet.noneOf(Law.class);

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 @SuppressWarnings("NullAway.Init") // JUnit starts the server.
+@Tag("long")
 class PostgresStoreIT extends StoreContract {
 
   private static final String END_CONNECTIONS =
@@ -264,7 +265,6 @@ class PostgresStoreIT extends StoreContract {
   }
 
   @Test
-  @Tag("long")
   void afterAnOutageAStandbyLeavesTheFreeLockToTheOwnerForAWhile() throws Exception {
     AtomicLong connectedAt = new AtomicLong();
     DataSource timed =

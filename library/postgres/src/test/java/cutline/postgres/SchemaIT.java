@@ -34,6 +34,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** Stores on sessions that a pool or a pooler has changed, or shares. */
 @SuppressWarnings("NullAway.Init") // JUnit starts the server.
+@Tag("long")
 class SchemaIT {
 
   private static final Schema LIVE = Schema.named("live");
@@ -184,7 +185,6 @@ class SchemaIT {
     return pooled;
   }
 
-  @Tag("long")
   @ParameterizedTest
   @ValueSource(ints = {1, 5})
   void aSessionPoolerWorks(int sessions) throws Exception {
@@ -199,7 +199,6 @@ class SchemaIT {
     assertThat(refusal(pooled, OF_SESSION, "A")).startsWith("the URL names the schema live, but");
   }
 
-  @Tag("long")
   @ParameterizedTest
   @ValueSource(strings = {"default_pool_size=1", "server_round_robin=0", "server_round_robin=1"})
   void aTransactionPoolerIsRefusedBeforeAnythingIsChanged(String setting) throws Exception {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * Datagrams from strangers must not open or disturb connections. No answer may be longer than the
  * datagram that caused it. Otherwise, attackers could use the server to amplify their traffic.
  */
+@Tag("long")
 class HostileDatagramsTest {
 
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -141,7 +142,6 @@ class HostileDatagramsTest {
   }
 
   @Test
-  @Tag("long")
   void replayedDatagramsHaveNoEffect() throws IOException {
     for (int i = 0; i < 50; i++) {
       good.send("message " + i);
@@ -170,7 +170,6 @@ class HostileDatagramsTest {
   }
 
   @Test
-  @Tag("long")
   void truncatedDatagramsHaveNoEffect() throws IOException {
     Random random = new Random(2);
     for (byte[] datagram : new ArrayList<>(wire.recorded())) {
@@ -183,7 +182,6 @@ class HostileDatagramsTest {
   }
 
   @Test
-  @Tag("long")
   void modifiedDatagramsHaveNoEffect() throws IOException {
     Random random = new Random(3);
     for (byte[] datagram : new ArrayList<>(wire.recorded())) {

@@ -61,6 +61,7 @@ class NodeOnDiskTest {
   @ParameterizedTest
   @FieldSource("SEEDS")
   @Tag("repeated")
+  @Tag("long")
   void nothingIsLostInManyRandomCrashes(long seed) {
     Random random = new Random(seed);
     NAMES.forEach(name -> newStore(name, random, commit -> commit < 100 && commit % 20 == 0));

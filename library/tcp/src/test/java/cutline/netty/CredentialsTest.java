@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class CredentialsTest {
   }
 
   @Test
+  @Tag("long")
   void unreadableFilesAreRetried() {
     AtomicBoolean readable = new AtomicBoolean(true);
     Credentials credentials = new Credentials(directory.resolve("A"));

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs examples/orders as it is, and with mistakes. Also checks the guide that is based on it. */
+@Tag("long")
 class ExampleTest {
 
   private static final Path GUIDE = Path.of("../../docs/use/test-kit.md");
@@ -107,7 +108,6 @@ class ExampleTest {
   }
 
   @Test
-  @Tag("long")
   void aSeedAndAShortenedRunGiveTheSameStepsInAnotherJvm() throws Exception {
     Example example = example();
     String steps = example.steps();

@@ -193,6 +193,7 @@ class GrowthTest {
   @ParameterizedTest
   @ValueSource(strings = {"B+A", "BD+AC", "ABC+D"})
   @Tag("repeated")
+  @Tag("long")
   void aSeedChoosesTheMomentAndTheOrder(String shape) {
     String[] names = shape.split("\\+", 2);
     Set<Integer> moments = new HashSet<>();

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs examples/shards as it is, and with mistakes. */
+@Tag("long")
 class ShardsExampleTest {
 
   @TempDir private Path directory;
@@ -58,14 +59,12 @@ class ShardsExampleTest {
   }
 
   @Test
-  @Tag("long")
   void aTimerThatIsLeftBehindIsFound() throws Exception {
     assertThat(failure("context.cancelTimer(id);", ""))
         .contains("a timer was undone", "sends Move");
   }
 
   @Test
-  @Tag("long")
   void aTimerThatIsNotSetAgainIsFound() throws Exception {
     assertThat(failure("-> put(id, account, context);", "-> accounts(context).put(id, account);"))
         .contains("\"each timer is with its account\" is broken");

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ShrinkerTest {
@@ -127,6 +128,7 @@ class ShrinkerTest {
   }
 
   @Test
+  @Tag("long")
   void anEndlessLoopIsShownFromItsBeginning() {
     String text =
         story(scenario -> {

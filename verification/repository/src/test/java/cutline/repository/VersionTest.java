@@ -39,7 +39,8 @@ class VersionTest {
   @Test
   void theOtherPagesNameTheVersion() throws IOException {
     assertThat(find("README.md", "Version ([\\d.]+) ")).containsOnly(version());
-    assertThat(find("docs/backup/reference.md", "cutline-backup:([\\d.]+)")).containsOnly(version());
+    assertThat(find("docs/backup/reference.md", "cutline-backup:([\\d.]+)"))
+        .containsOnly(version());
   }
 
   @Test

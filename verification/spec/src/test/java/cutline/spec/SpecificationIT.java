@@ -39,8 +39,7 @@ class SpecificationIT {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"clean/fifo", "clean/non-fifo-crash", "compaction/clean/two-keys"})
+  @ValueSource(strings = {"clean/fifo", "clean/non-fifo-crash", "compaction/clean/two-keys"})
   void protocolObeysItsLaws(String name) throws Exception {
     assertObeysItsLaws(Configuration.named(name), SHORT);
   }
@@ -88,7 +87,8 @@ class SpecificationIT {
     assertBreaks(configuration);
   }
 
-  private static void assertObeysItsLaws(Configuration configuration, Duration timeout) throws Exception {
+  private static void assertObeysItsLaws(Configuration configuration, Duration timeout)
+      throws Exception {
     Tlc tlc = Tlc.exhaust(configuration, timeout);
     assertThat(tlc.broken()).as(tlc.output()).isEmpty();
     assertThat(tlc.finished()).as(tlc.output()).isTrue();

@@ -14,8 +14,10 @@ import cutline.trace.EventLog;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class NaiveSumTest {
 
   @Test

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,6 +99,7 @@ class SnapshotTrackTest {
     "recording-starts-late, 26, 2",
     "recording-not-stopped, 34, 4"
   })
+  @Tag("long")
   void theTotalIsTheBanksOrThereIsNone(String lesson, long total, long inFlight) throws Exception {
     Run run = run(lesson);
     Consumer<SnapshotTrack> check =

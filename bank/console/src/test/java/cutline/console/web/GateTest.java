@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -272,6 +273,7 @@ class GateTest {
   }
 
   @Test
+  @Tag("long")
   void idleConnectionsMakeRoomForNewOnes() throws IOException {
     List<Socket> silent = new ArrayList<>();
     Duration forever = Duration.ofMinutes(10);
@@ -289,6 +291,7 @@ class GateTest {
   }
 
   @Test
+  @Tag("long")
   void incompleteRequestsTimeOut() {
     assertThat(console.raw("GET / HTT")).isIn("", "HTTP/1.1 408 Request Timeout");
   }

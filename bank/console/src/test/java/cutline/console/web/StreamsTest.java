@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -243,6 +244,7 @@ class StreamsTest {
   }
 
   @Test
+  @Tag("long")
   void clientsThatStopReadingAreDropped() throws IOException {
     try (Socket deaf = new Socket()) {
       deaf.setReceiveBufferSize(4_096);

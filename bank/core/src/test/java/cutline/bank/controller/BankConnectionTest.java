@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BankConnectionTest {
@@ -164,6 +165,7 @@ class BankConnectionTest {
   }
 
   @Test
+  @Tag("long")
   void aSnapshotThatWaitsForAnOfflineBranchCanBeCanceled() throws Exception {
     branches.take(bank, 1);
     branches.kill("C");

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LyingBranchTest {
@@ -209,6 +210,7 @@ class LyingBranchTest {
   }
 
   @Test
+  @Tag("long")
   void impossibleSnapshotsAreRejected() throws Exception {
     List<Consumer<SnapshotDecided.Builder>> wrongs =
         List.of(

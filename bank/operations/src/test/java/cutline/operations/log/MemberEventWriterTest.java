@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -126,6 +127,7 @@ class MemberEventWriterTest {
   }
 
   @Test
+  @Tag("long")
   void closeDoesNotWaitForever() {
     Stalled disk = new Stalled();
     MemberEventWriter writer = writer(new LogFile("a dead disk", disk, warnings::add));

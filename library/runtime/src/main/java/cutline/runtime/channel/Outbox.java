@@ -391,7 +391,6 @@ public final class Outbox {
     return early != null && (late == null || FIRST_DUE.compare(early, late) < 0) ? earlier : next;
   }
 
-
   long nextDue() {
     OutboxEntry first = first().peek();
     return first == null || bytesInFlight >= WINDOW_BYTES ? NEVER : first.due();

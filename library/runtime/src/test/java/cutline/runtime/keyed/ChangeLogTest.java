@@ -1,12 +1,12 @@
 package cutline.runtime.keyed;
 
-import cutline.runtime.node.FragileStore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.core.SnapshotId;
+import cutline.runtime.node.FragileStore;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.store.Store.StoreException;
 import java.lang.ref.WeakReference;

@@ -1,12 +1,12 @@
 package cutline.runtime.keyed;
 
-import cutline.runtime.node.FragileStore;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.node.FragileStore;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
@@ -119,6 +119,7 @@ class KeyedCutsTest {
   /** Memory holds the keys of only the newest cut's old values, so no cut may get too many. */
   @Test
   @Tag("large")
+  @Tag("long")
   void aRestoreThroughManyShortLivedKeysSpreadsThemOverSeveralCuts() throws Exception {
     set(0, 1);
     for (int round = 0; round < 4; round++) {

@@ -74,6 +74,7 @@ class KeyedMapTest {
     }
   }
 
+  @Tag("large")
   @Tag("long")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

@@ -67,6 +67,7 @@ class CrashAtEveryCommitTest {
   }
 
   @Test
+  @Tag("large")
   @Tag("long")
   void nothingIsLostIfAnotherProcessCrashesOnNonFifoChannels() throws MalformedException {
     nothingIsLost(Channels.NON_FIFO, 2, "C");

@@ -75,6 +75,7 @@ class GrowthUnderFaultsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"B", "D", "E", "F"})
+  @Tag("long")
   void aCrashAtAnyCommitOfTheChangeDoesNoHarm(String victim) throws Store.StoreException {
     int commits = rollout(victim, _ -> {});
     assertThat(commits).isGreaterThan(4);

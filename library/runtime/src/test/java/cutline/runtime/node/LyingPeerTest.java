@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Unlike a fuzzer's bytes, these entries often get as far as complete snapshots and restores.
  */
 @Tag("repeated")
+@Tag("long")
 class LyingPeerTest {
   private static final int RUNS = 60 * Integer.getInteger("cutline.repeat", 1);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);

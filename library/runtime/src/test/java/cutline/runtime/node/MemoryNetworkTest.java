@@ -1,15 +1,12 @@
 package cutline.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.memory.MemoryNetwork;
 import cutline.runtime.network.Connection;
 import cutline.runtime.network.DialFailure;
 import cutline.runtime.network.Transport;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,11 +14,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests what only this network does. {@link MemoryContractTest} has the rules of every transport. */
+/**
+ * Tests what only this network does. {@link MemoryContractTest} has the rules of every transport.
+ */
 class MemoryNetworkTest {
 
   private static class End implements Transport.Receiver {
@@ -134,8 +132,6 @@ class MemoryNetworkTest {
     assertThat(accepted.getFirst().connection.remote()).isEqualTo("A");
   }
 
-
-
   @Test
   void aLongExchangeNeedsNoDeepStack() {
     int[] count = {0};
@@ -170,10 +166,6 @@ class MemoryNetworkTest {
     };
   }
 
-
-
-
-
   @Test
   void aCutEndsTheConnectionsOfTheTwo() {
     End a = dial("A");
@@ -200,7 +192,6 @@ class MemoryNetworkTest {
     assertThat(dial.failures).hasSize(1);
   }
 
-
   @Test
   void framesSentBeforeTheCloseWaitForAPausedEnd() {
     End a = dial("A");
@@ -225,7 +216,4 @@ class MemoryNetworkTest {
     b.connection.resumeReading();
     assertThat(b.told).containsExactly("closed");
   }
-
-
-
 }

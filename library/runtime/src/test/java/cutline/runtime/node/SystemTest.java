@@ -128,6 +128,7 @@ class SystemTest {
   }
 
   @Test
+  @Tag("large")
   @Tag("long")
   void aDeadPeerPreventsOnlySnapshots() {
     World world = World.of(1, "A", "B", "C", "D").settle();
@@ -155,6 +156,7 @@ class SystemTest {
   }
 
   @Test
+  @Tag("large")
   @Tag("long")
   void twoSeparatedMembersPreventOnlySnapshots() {
     World world = World.of(1, "A", "B", "C", "D").settle();

@@ -205,7 +205,6 @@ public final class KeyedLoad {
         FULL_SPEED_ROUND);
   }
 
-
   private List<Deposit> randomDeposits(int from, int count, int dollars, long due) {
     List<Deposit> deposits = new ArrayList<>(count);
     while (deposits.size() < count) {

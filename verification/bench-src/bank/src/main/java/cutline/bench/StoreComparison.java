@@ -4,10 +4,6 @@ import cutline.servers.PostgresCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.Callable;
 
@@ -45,14 +41,12 @@ final class StoreComparison implements AutoCloseable {
     }
   }
 
-
   private Child inDatabase() throws Exception {
     server.create("bank");
     String url =
         server.jdbcUrl("bank", PostgresCluster.OWNER) + "&password=" + PostgresCluster.PASSWORD;
     return new Child(LibraryBank.class, ACCOUNTS, setting.directory(), "json", url);
   }
-
 
   private void compare(Child bank, Child baseline) throws Exception {
     for (String what : List.of("messages", "updates", "single")) {
