@@ -136,4 +136,25 @@ class ConfigurationTest {
                 "PGSSLMODE",
                 "require"));
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          db1/d                               | require     | require
+          localhost,db1/d                     | require     | require
+          127.0.0.1.example/d                 | require     | require
+          [1::1]/d                            | require     | require
+          db1/d?sslmode=                      | require     | require
+          db1/d?channel_binding=disable       | require     | disable
+          db1/d?sslmode=verify-full           | verify-full |
+          db1/d?sslmode=disable               | disable     |
+          localhost,127.0.0.2:99,[::1]/d      |             |
+          """)
+  void aRemoteDatabaseNeedsTlsUnlessItHasAMode(String address, String mode, String binding) {
+    Map<String, String> variables = Database.parse("a", "postgresql://" + address).environment();
+    assertThat(variables.get("PGSSLMODE")).isEqualTo(mode);
+    assertThat(variables.get("PGCHANNELBINDING")).isEqualTo(binding);
+  }
 }

@@ -210,6 +210,44 @@ class DifficultSourceIT {
     }
   }
 
+  @Test
+  void aRemoteServerMustProveThatItKnowsThePassword() throws Exception {
+    Prerequisite.program("openssl", "openssl");
+    // This is short for 127.0.0.1, but Cutline takes it for the name of another machine.
+    String url = servers.source.url("shop", BACKUP).replace("127.0.0.1", "127.1");
+    assertRefusedAsInsecure(url);
+    assertThat(Check.of(Fixture.configuration(url + "?sslmode=disable"), BackupMethod.DUMP).failures())
+        .isEmpty();
+
+    for (PostgresCluster server : List.of(servers.source, servers.target)) {
+      server.shell(
+          "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db -keyout data/server.key -out data/server.crt"
+              + " && echo 'ssl = on' >>data/postgresql.conf"
+              + " && printf 'hostssl all app all password\\nhostssl all master all trust\\nhostssl all all all scram-sha-256\\n' >data/pg_hba.conf");
+      server.kill();
+      server.start();
+    }
+    assertRefusedAsInsecure(url.replace(BACKUP, OWNER));
+    assertRefusedAsInsecure(url.replace(BACKUP, TwoServers.MASTER));
+
+    servers.inSource(OWNER, "CREATE TABLE sale AS SELECT 1 AS id; CREATE TABLE scratch ()");
+    servers.set("\"exclude\": {\"tables\": [\"public.scratch\"]}");
+    Backup backup =
+        Backup.take(
+            Configuration.parse(servers.json(url)), servers.directory, BackupMethod.DUMP, _ -> {});
+    String target = servers.target.url("shop", SUPERUSER).replace("127.0.0.1", "127.1");
+    assertThat(backup.restore(Configuration.parse(servers.json(target)), Trust.SIGNED, _ -> {}))
+        .anyMatch(note -> note.contains(target + "?sslmode=require&channel_binding=require&"));
+  }
+
+  private static void assertRefusedAsInsecure(String url) throws Exception {
+    assertThat(Check.of(Fixture.configuration(url), BackupMethod.DUMP).failures())
+        .singleElement()
+        .asString()
+        .containsSubsequence("sslmode=verify-full", "private network", "sslmode=disable")
+        .doesNotContain("PGPASSWORD");
+  }
+
   private static void shell(Path directory, String script) throws Exception {
     new Child(
             PostgresCluster.program(List.of("sh", "-ec", script))

@@ -19,6 +19,10 @@ import java.util.stream.Stream;
 /**
  * How to connect to a database, through JDBC or with PostgreSQL's client programs.
  *
+ * <p>Unless its settings have an {@code sslmode}, a database that isn't on a loopback address needs
+ * TLS with channel binding. The server then has to prove that it knows the password before it gets
+ * any data, and its certificate may be self-signed.
+ *
  * @param name its name in the configuration
  * @param hosts one or more of {@code host:port}
  * @param dbname its name on the server
@@ -40,6 +44,10 @@ public record Database(
           "postgres(?:ql)?://(?:(?<user>[^:@/]+)(?::(?<password>[^@/]*))?@)?"
               + "(?<hosts>%1$s(?:,%1$s)*)/(?<dbname>[^?@]+)(?:\\?(?<query>.+))?".formatted(HOST));
 
+  /** Other names aren't looked up, because they could have another address when we connect. */
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[[0:]+:0*1]):\\d+");
+
   /** The driver's settings, and the environment variables that mean the same. */
   private static final Map<String, String> VARIABLES =
       Map.of(
@@ -53,10 +61,17 @@ public record Database(
           "sslkey", "PGSSLKEY",
           "ApplicationName", "PGAPPNAME");
 
-  /** Copies the collections. */
+  /** Copies the collections, and adds the default settings for TLS. */
   @JsonCreator(mode = JsonCreator.Mode.DISABLED)
   public Database {
     hosts = List.copyOf(hosts);
+    settings = new HashMap<>(settings);
+    settings.remove("sslmode", "");
+    settings.remove("channelBinding", "");
+    if (!settings.containsKey("sslmode") && !hosts.stream().allMatch(LOOPBACK.asMatchPredicate())) {
+      settings.put("sslmode", "require");
+      settings.putIfAbsent("channelBinding", "require");
+    }
     settings = Map.copyOf(settings);
   }
 

@@ -1,5 +1,6 @@
 package cutline.backup.postgres;
 
+import java.util.regex.Pattern;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Database;
@@ -44,6 +45,10 @@ public final class Connections {
       SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout';
       SET tcp_keepalives_idle = 20; SET jit = off
       """;
+
+  /** The driver reports these with the same SQL state as a missing password. */
+  private static final Pattern UNPROTECTED =
+      Pattern.compile("(?i)server does not support SSL|channel binding is required");
 
   private Connections() {}
 
@@ -101,6 +106,13 @@ public final class Connections {
           Kind.REFUSED,
           database
               + " has a certificate that isn't trusted: set sslrootcert to the file of the authority that has signed it",
+          e);
+    }
+    if (UNPROTECTED.matcher(message).find()) {
+      return new BackupException(
+          Kind.REFUSED,
+          "%s can't be reached securely: %s Add sslmode=verify-full to its url, with sslrootcert for its certificate's authority. On a private network, you can add sslmode=disable instead"
+              .formatted(database, e.getMessage()),
           e);
     }
     return switch (String.valueOf(e.getSQLState())) {

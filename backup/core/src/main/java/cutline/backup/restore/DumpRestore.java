@@ -1,5 +1,6 @@
 package cutline.backup.restore;
 
+import java.util.StringJoiner;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import cutline.backup.debezium.ConnectorTables;
@@ -275,10 +276,19 @@ final class DumpRestore {
     job.progress().accept(sentence);
   }
 
-  /** Returns the URL with which to load the dump by hand. */
+  /** Returns the URL with which to load the dump by hand, as securely as Cutline itself would. */
   private String url() throws BackupException {
     String user = URLEncoder.encode(server.text("SELECT session_user"), UTF_8);
-    String query = isMoneyPinned ? "?options=" + URLEncoder.encode(Money.PIN, UTF_8) : "";
+    StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+    for (String key : List.of("sslmode", "channel_binding", "sslrootcert", "sslcert", "sslkey")) {
+      String value = target.settings().get(key.replace("_binding", "Binding"));
+      if (value != null) {
+        query.add(key + "=" + URLEncoder.encode(value, UTF_8));
+      }
+    }
+    if (isMoneyPinned) {
+      query.add("options=" + URLEncoder.encode(Money.PIN, UTF_8));
+    }
     return "postgresql://%s@%s%s".formatted(user, target.address(), query).replace("+", "%20");
   }
 }
