@@ -131,6 +131,25 @@ class ContinuedRestoreIT {
   }
 
   @Test
+  void xmlMayLoseItsLeadingLineBreakInAnyType() throws Exception {
+    servers.inSource(
+        OWNER,
+        """
+        CREATE DOMAIN document AS xml; CREATE TYPE page AS (number integer, body document);
+        CREATE TABLE letter AS
+          SELECT body, ARRAY[body, body] AS copies, ARRAY[(1, body)::page] AS pages
+          FROM CAST(E'<?xml version="1.0"?>\\n\\n<a>b</a>' AS document) body
+        """);
+    Backup backup = servers.take();
+    servers.restoreAlmost(backup);
+    servers.inTarget(OWNER, "UPDATE letter SET body = E'<a>\\nb</a>'");
+    assertThat(servers.refusals(backup, SUPERUSER).getFirst()).contains("in table public.letter");
+
+    servers.createTarget("");
+    assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
+  }
+
+  @Test
   void keepsADatabaseThatOnlyPrintsOrOrdersItsRowsDifferently() throws Exception {
     servers.source.execute("DROP DATABASE shop");
     servers.source.execute(

@@ -211,6 +211,13 @@ class DifficultSourceIT {
   }
 
   @Test
+  void findsTransactionIdsInOtherTypes() throws Exception {
+    servers.inSource(OWNER, "CREATE DOMAIN commit_id AS xid8; CREATE TABLE outbox (at commit_id)");
+    assertThat(TwoServers.reasons(servers::take).getFirst())
+        .contains("stores transaction ids in public.outbox.at");
+  }
+
+  @Test
   void aRemoteServerMustProveThatItKnowsThePassword() throws Exception {
     Prerequisite.program("openssl", "openssl");
     // This is short for 127.0.0.1, but Cutline takes it for the name of another machine.

@@ -128,4 +128,18 @@ class MoneyIT {
     assertThat(restoreOld()).isEmpty();
     assertThat(servers.inTarget(OWNER, AMOUNT)).containsExactly("12.50");
   }
+
+  @Test
+  void anIndexOnMoneyDoesNotMakeOtherTablesSuspect() throws Exception {
+    use(servers.source, "is_IS");
+    use(servers.target, "is_IS");
+    servers.inSource(
+        OWNER, "CREATE TABLE invoice (amount money PRIMARY KEY); CREATE TABLE letter (body text)");
+    Backup backup = servers.take();
+    servers.restoreAlmost(backup);
+    servers.inTarget(OWNER, "INSERT INTO letter VALUES ('late')");
+    assertThat(servers.refusals(backup, SUPERUSER).getFirst())
+        .contains("table public.letter, so a service")
+        .doesNotContain("lc_monetary");
+  }
 }

@@ -104,11 +104,11 @@ record DumpRefusals(Session session, Scope scope, String role) {
         SELECT min(c.oid::regclass || '.' || attname)
         FROM %s JOIN pg_attribute ON attrelid = c.oid
           LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
-        WHERE relkind IN ('r', 'p') AND (atttypid = 'xid8'::regtype OR adbin::text ~ concat(
+        WHERE relkind IN ('r', 'p') AND (atttypid IN %s OR adbin::text ~ concat(
           ':funcid (', 'txid_current'::regproc::oid, '|', 'pg_current_xact_id'::regproc::oid, ') '))
         """;
     return session
-        .findText(query.formatted(scope.relations()))
+        .findText(query.formatted(scope.relations(), Sql.typesContaining("xid8")))
         .map(column ->
             "stores transaction ids in %s, which mean nothing in a restored dump. If a poller finds new rows by them, use --method lsn. Otherwise, %s"
                 .formatted(column, Risk.TRANSACTION_IDS.advice()));

@@ -14,18 +14,9 @@ public final class Money {
   /** With this option, every server writes and reads the stored number in the same way. */
   public static final String PIN = "-c lc_monetary=C";
 
-  /** Finds money in arrays, domains, composite types and ranges, too. */
   private static final String TABLES =
-      """
-      WITH RECURSIVE parts (whole, part) AS MATERIALIZED (
-        SELECT oid, typelem FROM pg_type UNION SELECT oid, typbasetype FROM pg_type
-        UNION SELECT reltype, atttypid FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
-        UNION SELECT unnest(ARRAY[rngtypid, rngmultitypid]), rngsubtype FROM pg_range
-      ), types (id) AS (
-        SELECT 'money'::regtype::oid UNION SELECT whole FROM types JOIN parts ON part = id
-      )
-      SELECT relname FROM pg_class JOIN types ON id = reltype WHERE relkind IN ('r', 'p')
-      """;
+      "SELECT relname FROM pg_class WHERE relkind IN ('r', 'p') AND reltype IN "
+          + Sql.typesContaining("money");
 
   private Money() {}
 

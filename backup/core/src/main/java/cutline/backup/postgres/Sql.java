@@ -29,7 +29,29 @@ public final class Sql {
           WHERE privilege_type = 'SELECT' AND (grantee = 0 OR pg_has_role(grantee, 'USAGE')))
       """;
 
+  /** An index has no row type, so its {@code reltype} is 0, like most types' {@code typelem}. */
+  private static final String TYPES_CONTAINING =
+      """
+      (WITH RECURSIVE parts (whole, part) AS MATERIALIZED (
+        SELECT oid, typelem FROM pg_type UNION SELECT oid, typbasetype FROM pg_type
+        UNION SELECT reltype, atttypid FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
+          WHERE reltype <> 0
+        UNION SELECT unnest(ARRAY[rngtypid, rngmultitypid]), rngsubtype FROM pg_range
+      ), types (id) AS (
+        SELECT %s::regtype::oid UNION SELECT whole FROM types JOIN parts ON part = id
+      )
+      TABLE types)
+      """;
+
   private Sql() {}
+
+  /**
+   * Returns a subquery for the oids of a type, and of the arrays, domains, composite types and
+   * ranges that contain it at any depth.
+   */
+  public static String typesContaining(String type) {
+    return TYPES_CONTAINING.formatted(literal(type));
+  }
 
   public static String identifier(String name) {
     return '"' + name.replace("\"", "\"\"") + '"';

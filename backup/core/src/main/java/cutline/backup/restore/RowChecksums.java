@@ -42,7 +42,7 @@ final class RowChecksums {
    * PostgreSQL drops a leading line break whenever it prints an {@code xml} value, so such line
    * breaks don't count.
    *
-   * @param xmlColumns each as in {@code "public"."invoice"."body"}
+   * @param xmlColumns the columns whose types contain {@code xml}, each as in {@code "public"."invoice"."body"}
    */
   RowChecksums(Set<String> xmlColumns) {
     this.xmlColumns = xmlColumns;
@@ -115,18 +115,35 @@ final class RowChecksums {
   private long hashRow(byte first, long[] columns, List<Boolean> isXml) throws IOException {
     long row = FNV_OFFSET;
     for (int i = 0; i < columns.length; i++) {
-      long field = columns[i];
       byte next = i == 0 ? first : next();
-      while (next == '\\' && isXml.get(i) && hasNext() && buffer[position] == 'n') {
-        position++;
-        next = next();
-      }
-      for (; next != '\t' && next != '\n'; next = next()) {
-        field = hash(field, next);
-      }
-      row += mix(field);
+      row += mix(isXml.get(i) ? hashXml(columns[i], next) : hashField(columns[i], next));
     }
     return mix(row);
+  }
+
+  private long hashField(long hash, byte first) throws IOException {
+    for (byte next = first; next != '\t' && next != '\n'; next = next()) {
+      hash = hash(hash, next);
+    }
+    return hash;
+  }
+
+  /**
+   * Skips line breaks wherever a value may start. In an array or a composite value, a line break
+   * also puts the value in quotes, which an outer value escapes. So quotes and backslashes don't
+   * count, either.
+   */
+  private long hashXml(long hash, byte first) throws IOException {
+    boolean isAtStart = true;
+    for (byte next = first; next != '\t' && next != '\n'; next = next()) {
+      boolean isEscaped = next == '\\';
+      byte letter = isEscaped ? next() : next;
+      if (letter != '"' && letter != '\\' && !(isAtStart && isEscaped && letter == 'n')) {
+        hash = hash(isEscaped ? hash(hash, next) : hash, letter);
+        isAtStart = letter == '{' || letter == '(' || letter == ',';
+      }
+    }
+    return hash;
   }
 
   private static long hash(long hash, byte[] bytes) {

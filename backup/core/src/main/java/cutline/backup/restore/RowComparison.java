@@ -38,8 +38,9 @@ record RowComparison(
       """
       SELECT format('"%s"."%s"."%s"', nspname, relname, attname)
       FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
-      WHERE atttypid = 'xml'::regtype
-      """;
+      WHERE atttypid IN
+      """
+          + Sql.typesContaining("xml");
 
   private static final int MAX_LENGTH = 20_000;
 
