@@ -115,6 +115,23 @@ class NightlyScriptsIT {
   }
 
   @Test
+  void aRehearsalCanKeepWhatItsPreparationHasLoaded() throws Exception {
+    requireSandbox();
+    take("");
+    script("check", "psql service=shop -c 'TABLE sale'");
+    script(
+        "prepare",
+        """
+        psql 'service=shop dbname=postgres' -c 'CREATE DATABASE restored'
+        pg_restore --dbname=service=shop /rehearsal/backup/shop.dump
+        """);
+    Files.writeString(
+        directory.resolve("more.json"), "{\"databases\": {\"shop\": {\"unchecked\": true}}}");
+    assertThat(shell("PREPARE=prepare RESTORE_CONFIG=more.json " + REHEARSE))
+        .contains("loaded by hand", "4711");
+  }
+
+  @Test
   void aBackupComesBackFromRestic() throws Exception {
     Prerequisite.program("restic", "restic");
     take("");

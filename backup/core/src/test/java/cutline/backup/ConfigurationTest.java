@@ -56,6 +56,7 @@ class ConfigurationTest {
           {'databases': {'../a': {URL}}}                           | only letters
           {'databases': {'a': {URL}, 'A': {URL}}}                  | two databases
           {'databases': {'a': {URL, 'giveWaySeconds': 0}}}         | at least 5
+          {'databases': {'a': {URL, 'unchecked': true}}}           | needs a backup's id in "unchecked"
           {'databases': {'a': {}}}                                 | needs a "url" like
           {'databases': {'a': 'postgresql://u:secret@h/d'}}        | "databases.a" must be a JSON object
           {'databases': {'a': {'url': {}}}}                        | "databases.a.url" must be a string

@@ -212,13 +212,29 @@ class DumpRestoreIT {
 
     servers.createTarget("");
     servers.restore(first, SUPERUSER);
-    Configuration byHand =
-        Configuration.parse(
-            "{\"databases\": {\"shop\": {\"url\": \"%s\", \"accept\": [\"unchecked\"]}}}"
-                .formatted(servers.target.url("shop", SUPERUSER)));
     Backup second = servers.take();
-    assertThatThrownBy(() -> second.restore(byHand, Trust.SIGNED, _ -> {}))
-        .hasMessageContaining("is not empty");
+    servers.options.put("unchecked", second.manifest().id());
+    assertThatThrownBy(() -> servers.restore(second, SUPERUSER))
+        .hasMessageContaining("was restored from another dump");
+  }
+
+  @Test
+  void uncheckedHoldsOnlyForTheBackupThatItNames() throws Exception {
+    String sale = "CREATE TABLE sale AS SELECT generate_series(1, %d) AS id";
+    servers.inSource(OWNER, sale.formatted(100));
+    Backup first = servers.take();
+    servers.createTarget("OWNER app");
+    servers.inTarget(OWNER, sale.formatted(1));
+    servers.follow(servers.refusals(first, SUPERUSER).getFirst());
+
+    Backup later = servers.take();
+    assertThat(servers.refusals(later, SUPERUSER).getFirst()).contains("is not empty");
+    servers.set("\"accept\": [\"unchecked\"]");
+    assertThat(servers.refusals(later, SUPERUSER).getFirst())
+        .contains("remove it", later.manifest().id());
+
+    servers.options.remove("accept");
+    assertThat(servers.restore(first, SUPERUSER)).anyMatch(note -> note.contains("loaded by hand"));
   }
 
   @Test

@@ -113,7 +113,7 @@ class ManagedTargetIT {
     servers.set("\"accept\": [\"locale\", \"privileges\"]");
     assertThat(servers.acceptFailedLoad(backup, MASTER))
         .contains("pg_stat_statements", "PUBLICATION \"everything\"");
-    servers.set("\"accept\": [\"locale\", \"unchecked\"]");
+    servers.set("\"accept\": [\"locale\"]");
     assertThat(String.join("\n", servers.restore(backup, MASTER)))
         .contains("SQL_ASCII", "role auditor", "log_statement", "loaded by hand");
     assertThat(servers.inTarget(OWNER, "SELECT id, one() FROM sale")).containsExactly("1", "1");

@@ -108,7 +108,7 @@ final class TwoServers implements AutoCloseable {
 
   /** Loads a dump with the recipe that {@code databases.md} has under a heading. */
   void loadByHand(Backup backup, String role, String heading) throws Exception {
-    set("\"accept\": [\"unchecked\"]");
+    options.put("unchecked", backup.manifest().id());
     String advice = reasons(() -> restore(backup, role)).getFirst();
     assertThat(advice).contains("ready for you");
     String page = Files.readString(Path.of("../../docs/backup/databases.md"));

@@ -14,12 +14,15 @@ import java.util.Set;
  * @param exclude what to leave out of a backup or a restore
  * @param accept the refusals that the user overrules
  * @param giveWaySeconds how long a statement may wait for the dump; {@code null} chooses 5
+ * @param unchecked the {@link Manifest#id} of the one backup that a restore doesn't compare with
+ *     this database, so that the user can load its dump; empty for none
  */
 public record DumpOptions(
     @JsonSetter(nulls = Nulls.SET) Database url,
     Exclusions exclude,
     Set<Risk> accept,
-    @JsonSetter(nulls = Nulls.SET) Integer giveWaySeconds) {
+    @JsonSetter(nulls = Nulls.SET) Integer giveWaySeconds,
+ String unchecked) {
 
   /** The default of {@link #giveWaySeconds}. */
   public static final int GIVE_WAY_SECONDS = 5;
@@ -31,6 +34,21 @@ public record DumpOptions(
     require(
         giveWaySeconds >= GIVE_WAY_SECONDS,
         "needs at least %d in \"giveWaySeconds\"".formatted(GIVE_WAY_SECONDS));
+    require(
+        unchecked.matches("(\\d{8}T\\d{6}\\.\\d{3}Z)?"),
+        "needs a backup's id in \"unchecked\", such as 20270131T020000.123Z");
+  }
+
+  /**
+   * Creates options with which every restore is checked.
+   *
+   * @param url how to connect
+   * @param exclude what to leave out of a backup or a restore
+   * @param accept the refusals that the user overrules
+   * @param giveWaySeconds how long a statement may wait for the dump; {@code null} chooses 5
+   */
+  public DumpOptions(Database url, Exclusions exclude, Set<Risk> accept, Integer giveWaySeconds) {
+    this(url, exclude, accept, giveWaySeconds, "");
   }
 
   /** Something that Cutline refuses unless the user accepts it. */
@@ -41,7 +59,7 @@ public record DumpOptions(
     PRIVILEGES("privileges"),
     /** The database seems to store transaction ids, which mean nothing in a restored dump. */
     TRANSACTION_IDS("transactionIds"),
-    /** A database that is already loaded is kept without comparing it with the backup. */
+    /** A restore refuses this, because it names no backup. Use {@link DumpOptions#unchecked}. */
     UNCHECKED("unchecked");
 
     private final String json;

@@ -82,7 +82,7 @@ final class DatabaseRestore implements AutoCloseable {
             .as("cutline restore " + UUID.nameUUIDFromBytes(target.dbname().getBytes(UTF_8)))
             .withOptions(WRITER);
     saved = requireNonNull(job.manifest().databases().get(target.name()));
-    findings = new Findings(target, job.target().dumpOptions(target.name()).accept());
+    findings = new Findings(target, job.target().dumpOptions(target.name()), job.manifest().id());
     mark = new RestoreMark(target.name(), job.manifest().id());
     server = Session.open(database.sibling(entrance(target, saved)));
   }
@@ -228,7 +228,7 @@ final class DatabaseRestore implements AutoCloseable {
             ? "differs from the backup in %s, so its money may have been misread: %s. %s"
                 .formatted(Words.some(tables), DumpRestore.SET_MONEY, howToStartOver())
             : "differs from the backup in %s, so a service or a job seems to have run since it was loaded. %s. Only if this happens again after starting over, although nothing else has written, %s to keep it"
-                .formatted(Words.some(tables), howToStartOver(), Risk.UNCHECKED.advice()));
+                .formatted(Words.some(tables), howToStartOver(), findings.uncheckedAdvice()));
   }
 
   String server() throws BackupException {

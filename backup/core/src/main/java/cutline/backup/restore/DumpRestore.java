@@ -100,8 +100,13 @@ final class DumpRestore {
 
   /** Adds the reasons against a restore to the findings. This only reads. */
   void check() throws BackupException, IOException {
+    if (findings.accepts(Risk.UNCHECKED)) {
+      throw target.refused(
+          "has \"unchecked\" in \"accept\", which would hold for every backup: remove it. If you need it for this backup, "
+              + findings.uncheckedAdvice());
+    }
     TargetPreflight preflight = new TargetPreflight(server, selection, findings);
-    boolean isByHand = findings.accepts(Risk.UNCHECKED);
+    boolean isByHand = findings.isUnchecked();
     if (state == State.MISSING) {
       preflight.checkCreation(definition);
     } else if (state == State.EMPTY) {
@@ -133,7 +138,7 @@ final class DumpRestore {
    * database, it no longer fits the other databases and the topics. This only reads.
    */
   List<String> changedTables() throws BackupException, IOException, InterruptedException {
-    if (findings.accepts(Risk.UNCHECKED)) {
+    if (findings.isUnchecked()) {
       if (state == State.MARKED) {
         findings.note(
             "was loaded by an earlier run, and its rows weren't compared with the backup's");
@@ -149,7 +154,7 @@ final class DumpRestore {
       throw new BackupException(
           e.kind(),
           "%s. So its rows can't be compared with the backup's: correct that, and restore again. If you can't, and are sure that nothing has written to it, %s to keep it"
-              .formatted(e.getMessage(), Risk.UNCHECKED.advice()),
+              .formatted(e.getMessage(), findings.uncheckedAdvice()),
           e);
     }
   }
@@ -179,7 +184,7 @@ final class DumpRestore {
                 .formatted(target, String.join(", ", replaced)));
       }
     }
-    if (!isLoaded() && findings.accepts(Risk.UNCHECKED)) {
+    if (!isLoaded() && findings.isUnchecked()) {
       throw target.refused(
           "is ready for you to load its dump. Do that, and then restore again. For example: pg_restore --dbname='%s' %s"
               .formatted(url(), dump.path()));
@@ -246,7 +251,7 @@ final class DumpRestore {
               ? "is only partly loaded, and stores money: %s. Then drop the database, and restore again"
                   .formatted(SET_MONEY)
               : "is only partly loaded. To continue, correct these errors in it, %s, and restore again. To load it again, drop the database. See docs/backup/databases.md"
-                  .formatted(Risk.UNCHECKED.advice()));
+                  .formatted(findings.uncheckedAdvice()));
       BackupException.throwAll(
           errors.stream()
               .map(why -> new BackupException(Kind.SERVER, target + " " + why))

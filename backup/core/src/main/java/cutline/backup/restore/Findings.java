@@ -1,5 +1,6 @@
 package cutline.backup.restore;
 
+import cutline.backup.model.DumpOptions;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
 import cutline.backup.model.DumpOptions.Risk;
@@ -12,13 +13,16 @@ import java.util.Set;
 final class Findings {
 
   private final Database database;
-  private final Set<Risk> accepted;
+  private final DumpOptions options;
+  private final String backup;
   private final List<BackupException> reasons = new ArrayList<>();
   private final Set<String> notes = new LinkedHashSet<>();
 
-  Findings(Database database, Set<Risk> accepted) {
+  /** {@code backup} is the id of the backup that is being restored. */
+  Findings(Database database, DumpOptions options, String backup) {
     this.database = database;
-    this.accepted = accepted;
+    this.options = options;
+    this.backup = backup;
   }
 
   /** Prevents the restore. {@code why} continues "database x ...". */
@@ -32,7 +36,20 @@ final class Findings {
   }
 
   boolean accepts(Risk risk) {
-    return accepted.contains(risk);
+    return options.accept().contains(risk);
+  }
+
+  /**
+   * Returns whether the user vouches for the database's content. That holds only for the backup
+   * that they have named, or a forgotten key would let a later restore keep any tables that it finds.
+   */
+  boolean isUnchecked() {
+    return options.unchecked().equals(backup);
+  }
+
+  /** Returns words that tell the user how to make {@link #isUnchecked} true. */
+  String uncheckedAdvice() {
+    return "add \"unchecked\": \"%s\" beside its \"url\"".formatted(backup);
   }
 
   /** Notes a risk if the user has accepted it, and refuses it otherwise. */

@@ -60,8 +60,6 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
 
   private static final String NO_PRIVILEGE = "42501";
 
-  private static final String BY_HAND = Risk.UNCHECKED.advice();
-
   void checkCreation(DatabaseDefinition definition) throws BackupException {
     if (!target.is("rolsuper OR rolcreatedb FROM pg_roles WHERE rolname = current_user")) {
       findings.refuse(
@@ -78,7 +76,7 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
           .database()
           .refused(
               "is not empty (it has %s): if an interrupted restore has left it partly loaded, drop the database. Otherwise, rename it, or restore to another database. If these tables are your provider's, list them in \"exclude\". If you have finished loading this backup's dump yourself, %s"
-                  .formatted(Words.some(tables), BY_HAND));
+                  .formatted(Words.some(tables), findings.uncheckedAdvice()));
     }
     // pg_restore would write into an existing large object that has the same oid.
     if (selection.contents().hasLargeObjects()
@@ -86,11 +84,11 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
       findings.refuse(
           "has large objects, which the backup's could overwrite: restore to another database");
     }
-    if (!findings.accepts(Risk.UNCHECKED)) {
+    if (!findings.isUnchecked()) {
       for (String conflict : selection.keepExisting(present)) {
         findings.refuse(
             "already has %s: drop it. Or, to load the dump yourself, %s"
-                .formatted(conflict, BY_HAND));
+                .formatted(conflict, findings.uncheckedAdvice()));
       }
     }
     for (Row row : target.rows(DEFAULT_PRIVILEGES)) {
@@ -133,7 +131,7 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
       if (object.is("extension") && !available.contains(object.identity())) {
         findings.refuse(
             "needs the %s: install it on the server. Or, to load the dump yourself, %s"
-                .formatted(object.name(), BY_HAND));
+                .formatted(object.name(), findings.uncheckedAdvice()));
       }
     }
   }
@@ -151,7 +149,7 @@ record TargetPreflight(Session target, Selection selection, Findings findings) {
                     owner.is("may_join")
                         ? "run GRANT %s TO %s".formatted(Sql.identifier(role), target.quotedRole())
                         : "restore as that role, or list a provider's schemas in \"exclude\"",
-                    BY_HAND));
+                    findings.uncheckedAdvice()));
       }
     }
   }
