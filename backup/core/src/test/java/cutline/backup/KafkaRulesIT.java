@@ -160,6 +160,20 @@ class KafkaRulesIT {
     }
   }
 
+  @Test
+  void anOffsetComesBackWithItsMetadata() throws Exception {
+    var partition = new TopicPartition(name, 0);
+    admin()
+        .alterConsumerGroupOffsets(name, Map.of(partition, new OffsetAndMetadata(1, "batch ü7")))
+        .all()
+        .get();
+    Backup backup = app.take();
+    Fixture.deleteTopics(name);
+    app.restore(backup);
+    assertThat(admin().listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata().get())
+        .containsEntry(partition, new OffsetAndMetadata(0, "batch ü7"));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"topic", "group"})
   void noCutSplitsATransaction(String part) throws Exception {

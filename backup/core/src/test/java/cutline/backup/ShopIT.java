@@ -153,7 +153,7 @@ class ShopIT {
           reader.open(
               end.getKey(),
               offsets.stream()
-                  .mapToLong(each -> requireNonNull(each.get(end.getKey())))
+                  .mapToLong(each -> requireNonNull(each.get(end.getKey())).offset())
                   .min()
                   .orElseThrow(),
               end.getValue());

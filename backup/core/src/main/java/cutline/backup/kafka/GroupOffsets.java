@@ -16,7 +16,7 @@ public final class GroupOffsets implements MiddleReading {
 
   private final Kafka kafka;
   private final Map<String, List<TopicPartition>> subscriptions;
-  private Map<String, Map<TopicPartition, Long>> offsets = Map.of();
+  private Map<String, Map<TopicPartition, Kafka.Commit>> offsets = Map.of();
 
   public GroupOffsets(Kafka kafka, Map<String, List<TopicPartition>> subscriptions) {
     this.kafka = kafka;
@@ -35,7 +35,7 @@ public final class GroupOffsets implements MiddleReading {
     return pending;
   }
 
-  public Map<String, Map<TopicPartition, Long>> offsets() {
+  public Map<String, Map<TopicPartition, Kafka.Commit>> offsets() {
     return offsets;
   }
 }

@@ -51,6 +51,13 @@ public final class Kafka implements AutoCloseable {
   /** The offset of a group that has never committed one for a partition. */
   static final long NO_OFFSET = -1;
 
+  /**
+   * What a group has committed for a partition.
+   *
+   * @param metadata the text that a consumer may commit with its offset; usually empty
+   */
+  public record Commit(long offset, String metadata) {}
+
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Pattern MISSING_CLASS =
       Pattern.compile("could not be found|No LoginModule found");
@@ -219,22 +226,22 @@ public final class Kafka implements AutoCloseable {
   /**
    * Returns the groups' offsets, but leaves out those that an open transaction is about to change.
    */
-  public Map<String, Map<TopicPartition, Long>> stableOffsets(
+  public Map<String, Map<TopicPartition, Commit>> stableOffsets(
       Map<String, List<TopicPartition>> groups) throws BackupException, InterruptedException {
     Map<String, ListConsumerGroupOffsetsSpec> request = new HashMap<>();
     groups.forEach((group, partitions) ->
         request.put(group, new ListConsumerGroupOffsetsSpec().topicPartitions(partitions)));
-    Map<String, Map<TopicPartition, Long>> offsets = new HashMap<>();
+    Map<String, Map<TopicPartition, Commit>> offsets = new HashMap<>();
     if (!groups.isEmpty()) {
       var result =
           admin()
               .listConsumerGroupOffsets(
                   request, new ListConsumerGroupOffsetsOptions().requireStable(true));
       for (String group : groups.keySet()) {
-        Map<TopicPartition, Long> own = new HashMap<>();
+        Map<TopicPartition, Commit> own = new HashMap<>();
         get(result.partitionsToOffsetAndMetadata(group), "Describe on group " + group)
             .forEach((partition, offset) ->
-                own.put(partition, offset == null ? NO_OFFSET : offset.offset()));
+                own.put(partition, offset == null ? new Commit(NO_OFFSET, "") : new Commit(offset.offset(), offset.metadata())));
         offsets.put(group, own);
       }
     }

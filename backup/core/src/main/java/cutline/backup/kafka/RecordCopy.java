@@ -126,7 +126,7 @@ public final class RecordCopy implements MiddleReading, AutoCloseable {
     Map<String, Long> groups = new HashMap<>(range.groups());
     groups.replaceAll((_, offset) -> Math.max(offset, from));
     return new Manifest.Partition(
-        start, from, range.end(), groups, range.unsettled(), range.lost());
+        start, from, range.end(), groups, range.unsettled(), range.lost(), range.metadata());
   }
 
   private PartitionReader reader() {

@@ -51,9 +51,14 @@ public record SavedRanges(
     Map<String, Long> positions = new TreeMap<>();
     List<String> unsettled = new ArrayList<>();
     Map<String, Long> lost = new TreeMap<>();
+    Map<String, String> metadata = new TreeMap<>();
     for (var group : groups.offsets().entrySet()) {
-      Long offset = group.getValue().get(partition);
-      if (offset != null) {
+      Kafka.Commit commit = group.getValue().get(partition);
+      if (commit != null) {
+        long offset = commit.offset();
+        if (!commit.metadata().isEmpty()) {
+          metadata.put(group.getKey(), commit.metadata());
+        }
         boolean isValid = start <= offset && offset <= end;
         Configuration.Group declared = preflight.configuration().groups().get(group.getKey());
         long reset = declared != null && declared.startsAtEnd() ? end : start;
@@ -69,7 +74,7 @@ public record SavedRanges(
     }
     // If no group reads a topic, none of its records is finished.
     return new Manifest.Partition(
-        start, positions.isEmpty() || isWhole ? start : from, end, positions, unsettled, lost);
+        start, positions.isEmpty() || isWhole ? start : from, end, positions, unsettled, lost, metadata);
   }
 
   /**

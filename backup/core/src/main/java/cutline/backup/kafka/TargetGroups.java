@@ -1,5 +1,6 @@
 package cutline.backup.kafka;
 
+import static java.util.Objects.requireNonNull;
 import cutline.backup.files.RestoreJob;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Manifest;
@@ -74,10 +75,17 @@ record TargetGroups(RestoreJob job, Kafka kafka) {
   void commit(KafkaProducer<?, ?> producer, Map<String, Map<TopicPartition, Long>> positions)
       throws BackupException, InterruptedException {
     Map<String, List<TopicPartition>> subscriptions = new HashMap<>();
+    Map<String, Map<TopicPartition, Kafka.Commit>> commits = new HashMap<>();
     producer.beginTransaction();
     positions.forEach((group, own) -> {
       Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-      own.forEach((partition, offset) -> offsets.put(partition, new OffsetAndMetadata(offset)));
+      own.forEach((partition, offset) -> {
+        String metadata = savedMetadata(group, partition);
+        offsets.put(partition, new OffsetAndMetadata(offset, metadata));
+        commits
+            .computeIfAbsent(group, _ -> new HashMap<>())
+            .put(partition, new Kafka.Commit(offset, metadata));
+      });
       var settings = kafka.settings(Map.of("group.id", group, "enable.auto.commit", false));
       try (var member =
           new KafkaConsumer<>(settings, new VoidDeserializer(), new VoidDeserializer())) {
@@ -88,6 +96,11 @@ record TargetGroups(RestoreJob job, Kafka kafka) {
     producer.commitTransaction();
     Kafka.await(
         "a consumer has changed the restored offsets: stop the application, and restore again",
-        () -> kafka.stableOffsets(subscriptions).equals(positions) ? positions : null);
+        () -> kafka.stableOffsets(subscriptions).equals(commits) ? commits : null);
+  }
+
+  private String savedMetadata(String group, TopicPartition partition) {
+    Manifest.Topic topic = requireNonNull(job.manifest().topics().get(partition.topic()));
+    return topic.partitions().get(partition.partition()).metadata().getOrDefault(group, "");
   }
 }

@@ -272,6 +272,7 @@ public record Manifest(
    *     auto.offset.reset}. They are saved at {@code start}, and a restore asks where they continue
    * @param lost for each group whose offset retention had passed, that offset. The group has lost
    *     the records from there up to {@code start}
+   * @param metadata for each group that had committed a text with its offset, that text
    */
   public record Partition(
       long start,
@@ -279,13 +280,29 @@ public record Manifest(
       long end,
       Map<String, Long> groups,
       List<String> unsettled,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> lost) {
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> lost,
+ @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> metadata) {
 
     /** Copies the collections. */
     public Partition {
       groups = sorted(groups);
       unsettled = List.copyOf(Objects.requireNonNullElse(unsettled, List.of()));
       lost = sorted(Objects.requireNonNullElse(lost, Map.of()));
+      metadata = sorted(Objects.requireNonNullElse(metadata, Map.of()));
+    }
+
+    /**
+     * Creates a partition whose groups have committed no metadata.
+     *
+     * @param start the oldest offset that Kafka had
+     * @param from the first saved offset
+     * @param end the offset of the first record after the cut
+     * @param groups for each group, the offset of the next record that it has to read
+     * @param unsettled the groups that had no valid offset
+     * @param lost for each group whose offset retention had passed, that offset
+     */
+    public Partition(long start, long from, long end, Map<String, Long> groups, List<String> unsettled, Map<String, Long> lost) {
+      this(start, from, end, groups, unsettled, lost, Map.of());
     }
   }
 
