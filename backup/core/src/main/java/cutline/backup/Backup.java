@@ -58,7 +58,7 @@ public record Backup(Path directory) {
    * @param progress receives a sentence for each step, from several threads
    * @return the new backup
    * @throws BackupException if the backup has failed. Nothing is left behind, unless a pattern such
-   *     as {@code orders*} has only missed some topics: then the rest is saved
+   *     as {@code orders*} has only missed some topics, or a dump only lacks an extension's data: then the rest is saved
    * @throws InterruptedException if this thread is interrupted
    */
   public static Backup take(

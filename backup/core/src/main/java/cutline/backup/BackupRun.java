@@ -1,5 +1,7 @@
 package cutline.backup;
 
+import cutline.backup.postgres.ExtensionData;
+import java.util.concurrent.CopyOnWriteArrayList;
 import static java.util.Objects.requireNonNull;
 
 import cutline.backup.concurrent.Parallel;
@@ -57,7 +59,7 @@ final class BackupRun {
   private final Set<String> leftOut = new ConcurrentSkipListSet<>();
   private final Map<String, String> files = new ConcurrentHashMap<>();
   private final Map<String, Manifest.Topic> topics = new ConcurrentHashMap<>();
-  private final List<BackupException> omissions = new ArrayList<>();
+  private final List<BackupException> omissions = new CopyOnWriteArrayList<>();
   private final Map<String, LockWatch> watches = new ConcurrentHashMap<>();
 
   BackupRun(
@@ -68,7 +70,7 @@ final class BackupRun {
     this.progress = progress;
   }
 
-  /** Returns why the saved backup lacks topics that it was probably meant to have. */
+  /** Returns why the saved backup lacks topics or tables that it was probably meant to have. */
   List<BackupException> omissions() {
     return omissions;
   }
@@ -170,6 +172,10 @@ final class BackupRun {
     String name = database.name();
 
     if (method == BackupMethod.DUMP) {
+      ExtensionData extensions =
+          ExtensionData.read(cut.database(name).session(), configuration.dumpOptions(name).exclude());
+      omissions.addAll(extensions.omissions());
+      leftOut.addAll(extensions.leftOut());
       String file = Manifest.dumpFile(name);
       Manifest.Dump dump =
           new DatabaseDump(locks(database, cut), requireNonNull(watches.get(name)), jobs)

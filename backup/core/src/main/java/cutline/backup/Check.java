@@ -1,5 +1,9 @@
 package cutline.backup;
 
+import cutline.backup.postgres.ExtensionData;
+import cutline.backup.postgres.Session;
+import cutline.backup.postgres.DatabasePreflight;
+import cutline.backup.model.Database;
 import cutline.backup.cut.Cut;
 import cutline.backup.cut.Preflight;
 import cutline.backup.files.Spool;
@@ -53,6 +57,11 @@ public record Check(List<String> findings, List<BackupException> failures) {
       findings.addAll(preflight.kafka().warnings());
       List<BackupException> failures = new ArrayList<>(preflight.failures());
       failures.addAll(preflight.kafka().omissions());
+      if (method == BackupMethod.DUMP) {
+        for (DatabasePreflight each : preflight.databases()) {
+          failures.addAll(omissions(each.database(), configuration));
+        }
+      }
       if (preflight.failures().isEmpty()) {
         try {
           findings.addAll(tryCut(preflight, kafka, configuration.timeout()));
@@ -73,6 +82,16 @@ public record Check(List<String> findings, List<BackupException> failures) {
       return new Check(findings, List.of(e));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  private static List<BackupException> omissions(Database database, Configuration configuration) {
+    try (Session session = Session.open(database)) {
+      session.execute("BEGIN READ ONLY");
+      return ExtensionData.read(session, configuration.dumpOptions(database.name()).exclude())
+          .omissions();
+    } catch (BackupException e) {
+      return List.of(e);
     }
   }
 

@@ -97,7 +97,7 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
     Row properties = pin.row(PROPERTIES);
     Map<String, List<String>> roles = DumpedRoles.needed(pin, scope);
     List<String> unsavedLogins = DumpedRoles.loginsBeyond(pin, roles.keySet());
-    List<DatabaseObject> excludedTables = readable(pin, scope.excludedRelations());
+    List<DatabaseObject> excludedTables = readable(pin, scope.undefinedRelations());
     scope.describeExcluded(database).forEach(leftOut);
     pin.texts(HIDDEN_CREDENTIALS).forEach(name -> leftOut.accept(name + " in " + database.name()));
 
@@ -116,7 +116,7 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
     requireUnchanged(atCut, afterSchema);
     directory.write(inventory);
     boolean areDefined = program.dumpDefinitions(excludedTables, directory.excludedTables());
-    if (!areDefined || excludedTables.size() < scope.excludedRelations().size()) {
+    if (!areDefined || excludedTables.size() < scope.undefinedRelations().size()) {
       leftOut.accept(
           "the definitions of excluded tables in %s (some were locked, dropped or unreadable)"
               .formatted(database.name()));

@@ -31,7 +31,7 @@ record DumpRefusals(Session session, Scope scope, String role) {
 
   private List<String> neededExcludedTables() {
     List<String> reasons = new ArrayList<>();
-    for (DatabaseObject table : scope.excludedRelations()) {
+    for (DatabaseObject table : scope.undefinedRelations()) {
       List<String> users = scope.usersOf(table);
       if (!users.isEmpty()) {
         reasons.add(

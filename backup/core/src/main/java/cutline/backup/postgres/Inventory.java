@@ -65,6 +65,11 @@ public record Inventory(List<DatabaseObject> objects) {
     return withParts(object -> object.isNamedIn(excluded));
   }
 
+  /** Returns the extensions, with everything that belongs to them. */
+  public Set<DatabaseObject> ofExtensions() {
+    return withParts(object -> object.is("extension"));
+  }
+
   /** Returns the tables that are neither excluded nor part of an extension. */
   public List<DatabaseObject> tables(Exclusions excluded) {
     Set<DatabaseObject> others =

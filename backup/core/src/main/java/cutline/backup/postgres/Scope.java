@@ -59,6 +59,12 @@ public final class Scope {
         .toList();
   }
 
+  /** Returns the {@link #excludedRelations} that no extension defines. */
+  public List<DatabaseObject> undefinedRelations() {
+    Set<DatabaseObject> ofExtensions = inventory.ofExtensions();
+    return excludedRelations().stream().filter(object -> !ofExtensions.contains(object)).toList();
+  }
+
   /** Returns the covered objects that can't be restored without an excluded schema or relation. */
   public List<String> usersOf(DatabaseObject needed) {
     Set<String> keys =

@@ -98,7 +98,7 @@ record RowComparison(
    * them. Adds pg_cron's log, which grows even if no job changes anything.
    */
   private List<String> selfFilled(Inventory present) {
-    Set<DatabaseObject> ofExtensions = present.withParts(each -> each.is("extension"));
+    Set<DatabaseObject> ofExtensions = present.ofExtensions();
     Set<String> filled = new HashSet<>(loaded.tablesAmong(names(ofExtensions)));
     filled.remove("table cron.job_run_details");
     return ofExtensions.stream()

@@ -1,5 +1,6 @@
 package cutline.backup.restore;
 
+import java.util.stream.Stream;
 import cutline.backup.model.Exclusions;
 import cutline.backup.postgres.DatabaseObject;
 import cutline.backup.postgres.Inventory;
@@ -17,17 +18,24 @@ record SchemaComparison(Inventory saved, Inventory restored, Findings findings) 
 
   private static final int MAX_LENGTH = 20_000;
 
-  /** {@code wanted} are the objects that the load should have created. */
+  /**
+   * {@code wanted} are the objects that the load should have created. The extensions should have
+   * created their tables, too.
+   */
   void noteDifferences(List<DatabaseObject> wanted, Exclusions ofRestore) {
     Map<String, DatabaseObject> twins = restored.byName();
     twins.put(saved.database().name(), restored.database());
+    Set<DatabaseObject> excluded = saved.excluded(ofRestore);
+    Stream<DatabaseObject> ofExtensions =
+        saved.ofExtensions().stream().filter(each -> each.is("table") && !excluded.contains(each));
     note(
         "lacks ",
-        wanted.stream()
+        Stream.concat(wanted.stream(), ofExtensions)
+            .distinct()
             .map(DatabaseObject::name)
             .filter(name -> !twins.containsKey(name))
             .toList());
-    noteTraits(twins, saved.excluded(ofRestore));
+    noteTraits(twins, excluded);
   }
 
   void noteExclusions(Exclusions ofBackup, Exclusions ofRestore) {

@@ -34,7 +34,7 @@ final class Selection {
     Set<DatabaseObject> unwanted = saved.excluded(excluded);
     Set<String> keys = unwanted.stream().map(DatabaseObject::key).collect(toSet());
     // An extension's sequence has no entry on which its value could depend.
-    Set<DatabaseObject> ofExtensions = saved.withParts(object -> object.is("extension"));
+    Set<DatabaseObject> ofExtensions = saved.ofExtensions();
     List<String> values =
         unwanted.stream()
             .filter(object -> object.is("sequence") && ofExtensions.contains(object))

@@ -1,0 +1,148 @@
+package cutline.backup.postgres;
+
+import static java.util.stream.Collectors.joining;
+
+import cutline.backup.model.BackupException;
+import cutline.backup.model.Database;
+import cutline.backup.model.Exclusions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The data that a dump lacks because it belongs to extensions. {@code pg_dump} saves only the
+ * tables and sequences that an extension has registered, and expects its script to create the
+ * others again.
+ *
+ * @param omissions the data that would be lost, and how to save it
+ * @param leftOut names that data for a backup's summary, and also the rows that only seem to come
+ *     from a script
+ */
+public record ExtensionData(List<BackupException> omissions, List<String> leftOut) {
+
+  private static final String UNREGISTERED = Sql.resource("unregistered.sql");
+
+  /**
+   * PostGIS and TimescaleDB leave these out on purpose. They hold constants, counters and
+   * statistics, which the extension fills again.
+   */
+  private static final Pattern REFILLED =
+      Pattern.compile(
+          """
+          postgis_tiger_geocoder\\ tiger\\.(geocode_settings_default | loader_(variables|lookuptables)
+            | (direction|secondary_unit|state|street_type)_lookup | pagc_(gaz|lex|rules)_id_seq)
+          | postgis_topology\\ topology\\.topology_id_seq
+          | address_standardizer_data_us\\ .*\\.us_(gaz|lex|rules)_id_seq
+          | timescaledb\\ _timescaledb_(cache\\.cache_inval_(hypertable|bgw_job|extension)
+            | catalog\\.(compression_algorithm|telemetry_event)
+            | internal\\.(bgw_job_stat(_history(_id_seq)?)?|bgw_policy_chunk_stats|job_errors))
+          """,
+          Pattern.COMMENTS);
+
+  private enum Content {
+    NOTHING,
+    FROM_SCRIPT,
+    LOST
+  }
+
+  /** Call this in a transaction. It keeps no locks, because a dump doesn't lock these tables. */
+  public static ExtensionData read(Session session, Exclusions declared) throws BackupException {
+    List<Row> relations = session.rows(UNREGISTERED);
+    relations.removeIf(
+        row -> REFILLED.matcher(row.text("extension") + " " + plainName(row)).matches());
+    if (relations.isEmpty()) {
+      return new ExtensionData(List.of(), List.of());
+    }
+    Database database = session.database();
+    Set<String> excluded = Scope.read(session, declared).excludedKeys();
+    relations.removeIf(row -> excluded.contains(row.text("key")));
+
+    Map<String, List<Row>> lost = new TreeMap<>();
+    List<String> leftOut = new ArrayList<>();
+    session.execute("SAVEPOINT unlocked; SET LOCAL lock_timeout = '5s'");
+    for (Row row : relations) {
+      String name = "the data of %s in %s".formatted(name(row), database.name());
+      switch (content(session, row)) {
+        case NOTHING -> {}
+        case FROM_SCRIPT -> leftOut.add(name + " (its extension should fill it again)");
+        case LOST -> {
+          leftOut.add(name);
+          if (!declared.hasTable(row.text("nspname"), row.text("relname"))) {
+            lost.computeIfAbsent(row.text("extension"), _ -> new ArrayList<>()).add(row);
+          }
+        }
+      }
+    }
+    session.execute("ROLLBACK TO unlocked; RELEASE unlocked");
+    return new ExtensionData(
+        lost.values().stream().map(rows -> database.refused(explain(rows))).toList(), leftOut);
+  }
+
+  private static Content content(Session session, Row relation) throws BackupException {
+    if (relation.is("is_added")) {
+      return Content.LOST; // Even if it is empty, no script would create it again.
+    }
+    String oid = relation.text("oid");
+    if (relation.text("type").equals("sequence")) {
+      boolean isUnused =
+          relation.is("is_readable")
+              && session.is("pg_sequence_last_value(%s) IS NULL".formatted(oid));
+      return isUnused ? Content.NOTHING : Content.LOST;
+    }
+    if (!session.is("pg_relation_size(%s) > 0".formatted(oid))) {
+      return Content.NOTHING;
+    }
+    // Planning a query calls the functions in the table's indexes. If an ordinary role owns the
+    // table, its code would run with our privileges.
+    if (!relation.is("is_readable") || !relation.is("is_trusted")) {
+      return Content.LOST;
+    }
+    String hasOtherRows =
+        "EXISTS (SELECT FROM ONLY %s WHERE xmin <> ALL ('{%s}'::xid[]))"
+            .formatted(relation.text("identity"), relation.text("scripts"));
+    return session.is(hasOtherRows) ? Content.LOST : Content.FROM_SCRIPT;
+  }
+
+  /**
+   * A table that a script creates must stay in its extension. Otherwise, the dump would create it a
+   * second time, and fail to load.
+   */
+  private static String explain(List<Row> lost) {
+    String extension = lost.getFirst().text("extension");
+    String commands =
+        lost.stream()
+            .filter(row -> row.is("is_added"))
+            .map(row -> "ALTER EXTENSION %s DROP %s %s;".formatted(
+                extension, row.text("type").toUpperCase(Locale.ROOT), row.text("identity")))
+            .collect(joining(" "));
+    String scripted =
+        lost.stream().filter(row -> !row.is("is_added")).map(ExtensionData::name).collect(joining(", "));
+    List<String> patterns =
+        lost.stream()
+            .map(ExtensionData::plainName)
+            .map(name -> name.matches("[\\w.]+") ? name : Pattern.quote(name))
+            .toList();
+    return "has data that pg_dump leaves out, because it belongs to extension %s: %s. "
+            .formatted(extension, lost.stream().map(ExtensionData::name).collect(joining(", ")))
+        + (commands.isEmpty() ? "" : "To save it, have the extension's owner run: %s ".formatted(commands))
+        + (scripted.isEmpty()
+            ? ""
+            : "To save %s, update the extension, or see \"Tables of extensions\" in docs/backup/databases.md. "
+                .formatted(scripted))
+        + "If you don't need this data, add \"exclude\": {\"tables\": %s} beside its \"url\""
+            .formatted(JsonMapper.shared().writeValueAsString(patterns));
+  }
+
+  private static String name(Row relation) {
+    return relation.text("type") + " " + relation.text("identity");
+  }
+
+  private static String plainName(Row relation) {
+    return relation.text("nspname") + "." + relation.text("relname");
+  }
+}
