@@ -4,11 +4,12 @@
 groups:
   - name: cutline
     rules:
-      # This also fires if there has never been a backup, or if the metrics are missing.
+      # This also fires if there has never been a backup, if the metrics are missing, or if a wrong
+      # clock has dated the backup in the future.
       - alert: BackupIsMissing
         expr: >
           absent(cutline_backup_last_success_timestamp_seconds{directory="/var/lib/cutline/backups"}
-          > time() - 30 * 3600)
+          > time() - 30 * 3600 < time() + 300)
         for: 15m
         annotations:
           summary: There is no backup from the last 30 hours.
@@ -30,7 +31,7 @@ groups:
       - alert: RehearsalIsMissing
         expr: >
           absent(cutline_rehearsal_last_success_timestamp_seconds{directory="/var/lib/cutline/backups"}
-          > time() - 3 * 24 * 3600)
+          > time() - 3 * 24 * 3600 < time() + 300)
         for: 15m
         annotations:
           summary: No backup has been restored and checked in the last three days.

@@ -82,3 +82,17 @@ tests:
       - eval_time: 49h
         expr: count by (group) (ALERTS{alertname="RecordsAreLost", alertstate="firing"})
         exp_samples: []
+  - name: a wrong clock has dated the last successes 30 days ahead
+    interval: 5m
+    input_series:
+      - series: cutline_backup_last_success_timestamp_seconds{directory="/var/lib/cutline/backups"}
+        values: 2592000x36 10800x36
+      - series: cutline_rehearsal_last_success_timestamp_seconds{directory="/var/lib/cutline/backups"}
+        values: 2592000x36 10800x36
+    promql_expr_test:
+      - eval_time: 2h
+        expr: count(ALERTS{alertname=~".*IsMissing", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 2}]
+      - eval_time: 5h
+        expr: count(ALERTS{alertname=~".*IsMissing", alertstate="firing"})
+        exp_samples: []

@@ -122,7 +122,9 @@ final class BackupCommand implements Runnable {
       List<Backup> all = Backup.list(to);
       int spared = 0;
       for (Backup each : all) {
-        if (!each.laterLosses().isEmpty()) {
+        if (each.isMisdated()) {
+          spared++;
+        } else if (!each.laterLosses().isEmpty()) {
           spared++;
           out.progress(
               "Spared %s, the last backup before %s. Delete it when you no longer need those records. A group's further losses spare nothing: to keep another backup, rename it."
@@ -148,8 +150,8 @@ final class BackupCommand implements Runnable {
     for (Backup backup : backups) {
       try {
         Manifest manifest = backup.manifest();
-        out.print(
-            "%s (%s old)".formatted(backup.directory(), BackupOutput.age(manifest)), manifest);
+        String age = backup.isMisdated() ? "misdated, so its age is unknown" : BackupOutput.age(manifest) + " old";
+        out.print("%s (%s)".formatted(backup.directory(), age), manifest);
       } catch (BackupException e) {
         out.progress(String.valueOf(e.getMessage()));
         exitCode = ExitCode.of(e);

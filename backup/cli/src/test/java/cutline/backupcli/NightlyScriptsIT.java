@@ -145,6 +145,34 @@ class NightlyScriptsIT {
   }
 
   @Test
+  void aBackupFromTheFutureHidesNoLaterOne() throws Exception {
+    requireSandbox();
+    Prerequisite.program("restic", "restic");
+    take("");
+    String future = "backups/29990101T000000.000Z";
+    shell(
+        """
+        mv backups/* %1$s
+        sed -i 's/"id":"[^"]*"/"id":"29990101T000000.000Z"/' %1$s/manifest.json
+        echo secret >password; restic init
+        restic backup --tag "cutline:$(realpath backups)" --time '2099-01-01 00:00:00' %1$s
+        """
+            .formatted(future));
+    assertThat(shell("! copy-off-site backups")).contains("only misdated ones");
+    server.execute("UPDATE sale SET id = 42");
+    assertThat(take("")).contains(future + " was found with a date in the future");
+    assertThat(directory.resolve(future).resolve("misdated.txt")).exists();
+    assertThat(shell("cutline-backup list backups"))
+        .containsSubsequence("min old)", future + " (misdated");
+
+    shell(shell("! copy-off-site backups").replaceFirst("(?s).* run: ", ""));
+    shell("copy-off-site backups; restic restore latest --target fetched");
+    assertThat(shell("pg_restore --file=- fetched/shop.dump")).contains("\n42\n");
+    script("check", "test $(psql -At service=shop -c 'TABLE sale') = 42");
+    shell(REHEARSE);
+  }
+
+  @Test
   void onlyANewLossRaisesAnAlert() throws Exception {
     Prerequisite.program("promtool", "prometheus");
     shell("promtool test rules '%s'".formatted(PROJECT.resolve("backup/cli/src/test/alerts.yml")));

@@ -1,5 +1,7 @@
 package cutline.backup;
 
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import java.time.Instant;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;
@@ -47,6 +49,12 @@ public record Backup(Path directory) {
   /** The file in a backup's directory that has its {@link #laterLosses}. */
   private static final String SPARED = "spared.txt";
 
+  /** The file that keeps a backup {@link #isMisdated misdated} after its date has passed. */
+  private static final String MISDATED = "misdated.txt";
+
+  /** How far the clocks of two machines may differ. The nightly scripts allow the same. */
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
+
   /**
    * Backs up a running application, and signs the backup with the key file that {@code CUTLINE_KEY}
    * names. The default is {@code ~/.cutline/key}, and a missing key is created. If a schema or a
@@ -72,6 +80,7 @@ public record Backup(Path directory) {
           UnfinishedBackup unfinished = new UnfinishedBackup(parent)) {
         BackupRun run = new BackupRun(configuration, kafka, method, progress);
         Path saved = unfinished.finish(run.saveTo(unfinished.backup()), key);
+        markMisdated(parent, progress);
         if (!run.omissions().isEmpty()) {
           progress.accept("Saved %s, but it is incomplete.".formatted(saved));
           BackupException.throwAll(run.omissions());
@@ -91,11 +100,58 @@ public record Backup(Path directory) {
     }
   }
 
+  /** A failure here must not hide that a backup was saved. */
+  private static void markMisdated(Path parent, Consumer<String> progress) {
+    try {
+      for (Backup backup : list(parent)) {
+        if (backup.isMisdated()) {
+          String sentence =
+              "%s was found with a date in the future, so it never counts as the newest backup, and --keep spares it. Delete it when you no longer need it. If its date was right, correct this machine's clock, and delete its file %s."
+                  .formatted(backup.directory, MISDATED);
+          progress.accept(sentence);
+          backup.markMisdated();
+        }
+      }
+    } catch (BackupException e) {
+      progress.accept(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void markMisdated() throws BackupException {
+    try {
+      if (!Files.exists(files().file(MISDATED))) {
+        Files.writeString(
+            files().file(MISDATED),
+            "On %s, this backup's date was in the future.\n".formatted(Instant.now()),
+            CREATE_NEW,
+            SYNC);
+      }
+    } catch (IOException e) {
+      throw BackupException.ofFile(directory + " can't be marked as misdated", e);
+    }
+  }
+
+  /**
+   * Says whether a clock was wrong: this backup's date is more than five minutes in the future, or
+   * was when a later backup was taken. Such a backup can be restored, but it would hide later ones
+   * if it counted as the newest.
+   *
+   * @return {@code false} if the date is plausible, or can't be read
+   */
+  public boolean isMisdated() {
+    try {
+      return Files.exists(files().file(MISDATED))
+          || manifest().time().isAfter(Instant.now().plus(MAX_CLOCK_SKEW));
+    } catch (BackupException e) {
+      return false;
+    }
+  }
+
   /**
    * Lists backups.
    *
    * @param parent the directory for all backups
-   * @return the backups in it, newest first
+   * @return the backups in it, newest first, and the {@link #isMisdated misdated} ones last
    * @throws BackupException if the directory can't be read
    */
   public static List<Backup> list(Path parent) throws BackupException {
@@ -109,6 +165,9 @@ public record Backup(Path directory) {
           .map(Backup::new)
           .map(backup -> Map.entry(backup.id(), backup))
           .sorted(Map.Entry.<String, Backup>comparingByKey().reversed())
+          .map(Map.Entry::getValue)
+          .map(backup -> Map.entry(backup.isMisdated(), backup))
+          .sorted(Map.Entry.comparingByKey())
           .map(Map.Entry::getValue)
           .toList();
     } catch (IOException e) {
@@ -127,7 +186,7 @@ public record Backup(Path directory) {
   /**
    * Deletes old backups beside this one that it replaces. They have the same databases, {@link
    * BackupMethod}, excluded tables and connectors. This one has all their topics, and none that
-   * they have whole was deleted and created again. Ignores backups that were renamed, lack files,
+   * they have whole was deleted and created again. Ignores backups that were renamed, are misdated, lack files,
    * or aren't signed with the user's key, and spares the last one before a {@link #laterLosses
    * loss}.
    *
@@ -219,6 +278,7 @@ public record Backup(Path directory) {
       Manifest own = parse(signed(text()));
       return !Files.isSymbolicLink(directory)
           && directory.endsWith(own.id())
+          && !isMisdated()
           && own.time().isBefore(newer.time())
           && scope(own).equals(scope(newer))
           && hasTopicsOf(newer, own)

@@ -28,7 +28,7 @@ class BackupDirectoryTest {
   @TempDir private Path directory;
   private List<String> leftOut = List.of();
 
-  private Backup write(int second, String origin) throws Exception {
+  private Backup write(long second, String origin) throws Exception {
     var database = new Manifest.Database(origin, 15, null, new Manifest.WalPosition("7", 1, "0/1"));
     return write(second, database, Map.of());
   }
@@ -48,7 +48,7 @@ class BackupDirectoryTest {
         topics);
   }
 
-  private Backup write(int second, Manifest.Database database, Map<String, Manifest.Topic> topics)
+  private Backup write(long second, Manifest.Database database, Map<String, Manifest.Topic> topics)
       throws Exception {
     SigningKey.ofThisUser().prepare(_ -> {});
     try (UnfinishedBackup unfinished = new UnfinishedBackup(directory)) {
@@ -220,6 +220,22 @@ class BackupDirectoryTest {
       String id, String remaining, long offset, int deleted) throws Exception {
     night(1, "id", 0, Map.of("mail", offset, "shop", 100L));
     assertThat(night(2, id, 0, Map.of(remaining, 100L)).keep(1)).hasSize(deleted);
+  }
+
+  @Test
+  void aBackupFromTheFutureIsNeverTheNewest(@TempDir Path other) throws Exception {
+    Path file = other.resolve("cutline.prom");
+    Backup future = write(Instant.now().plus(Duration.ofDays(30)).getEpochSecond(), "db");
+    Metrics.write(file, directory, true);
+    assertThat(file).content().containsPattern("timestamp_seconds\\{.*} 0\n");
+
+    Backup marked = write(8, "db");
+    Files.createFile(marked.directory().resolve("misdated.txt"));
+    Backup newest = write(7, "db");
+    Metrics.write(file, directory, true);
+    assertThat(file).content().containsPattern("timestamp_seconds\\{.*} 7\n");
+    assertThat(Backup.list(directory)).containsExactly(newest, future, marked);
+    assertThat(write(9, "db").keep(1)).containsExactly(newest);
   }
 
   @Test
