@@ -150,7 +150,10 @@ final class BackupCommand implements Runnable {
     for (Backup backup : backups) {
       try {
         Manifest manifest = backup.manifest();
-        String age = backup.isMisdated() ? "misdated, so its age is unknown" : BackupOutput.age(manifest) + " old";
+        String age =
+            backup.isMisdated()
+                ? "misdated, so its age is unknown"
+                : BackupOutput.age(manifest) + " old";
         out.print("%s (%s)".formatted(backup.directory(), age), manifest);
       } catch (BackupException e) {
         out.progress(String.valueOf(e.getMessage()));

@@ -122,7 +122,7 @@ class NightlyScriptsIT {
     script(
         "prepare",
         """
-        psql 'service=shop dbname=postgres' -c 'CREATE DATABASE restored'
+        psql 'service=shop dbname=postgres' -c 'CREATE DATABASE restored TEMPLATE template0 LOCALE "C"'
         pg_restore --dbname=service=shop /rehearsal/backup/shop.dump
         """);
     Files.writeString(

@@ -1,9 +1,8 @@
 package cutline.backup;
 
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
-import java.time.Instant;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -23,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -66,7 +66,8 @@ public record Backup(Path directory) {
    * @param progress receives a sentence for each step, from several threads
    * @return the new backup
    * @throws BackupException if the backup has failed. Nothing is left behind, unless a pattern such
-   *     as {@code orders*} has only missed some topics, or a dump only lacks an extension's data: then the rest is saved
+   *     as {@code orders*} has only missed some topics, or a dump only lacks an extension's data:
+   *     then the rest is saved
    * @throws InterruptedException if this thread is interrupted
    */
   public static Backup take(
@@ -186,9 +187,9 @@ public record Backup(Path directory) {
   /**
    * Deletes old backups beside this one that it replaces. They have the same databases, {@link
    * BackupMethod}, excluded tables and connectors. This one has all their topics, and none that
-   * they have whole was deleted and created again. Ignores backups that were renamed, are misdated, lack files,
-   * or aren't signed with the user's key, and spares the last one before a {@link #laterLosses
-   * loss}.
+   * they have whole was deleted and created again. Ignores backups that were renamed, are misdated,
+   * lack files, or aren't signed with the user's key, and spares the last one before a {@link
+   * #laterLosses loss}.
    *
    * @param count how many to keep, counting back from this one, beside the spared ones; at least 1
    * @return the deleted backups

@@ -1,7 +1,5 @@
 package cutline.backup;
 
-import cutline.backup.postgres.ExtensionData;
-import java.util.concurrent.CopyOnWriteArrayList;
 import static java.util.Objects.requireNonNull;
 
 import cutline.backup.concurrent.Parallel;
@@ -23,6 +21,7 @@ import cutline.backup.model.Manifest;
 import cutline.backup.model.SavedConnector;
 import cutline.backup.postgres.Budget;
 import cutline.backup.postgres.DatabasePreflight;
+import cutline.backup.postgres.ExtensionData;
 import cutline.backup.postgres.ServerPreflight;
 import cutline.backup.postgres.WalArchive;
 import cutline.backup.text.Words;
@@ -38,6 +37,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -173,7 +173,8 @@ final class BackupRun {
 
     if (method == BackupMethod.DUMP) {
       ExtensionData extensions =
-          ExtensionData.read(cut.database(name).session(), configuration.dumpOptions(name).exclude());
+          ExtensionData.read(
+              cut.database(name).session(), configuration.dumpOptions(name).exclude());
       omissions.addAll(extensions.omissions());
       leftOut.addAll(extensions.leftOut());
       String file = Manifest.dumpFile(name);

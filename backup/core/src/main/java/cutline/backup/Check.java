@@ -1,9 +1,5 @@
 package cutline.backup;
 
-import cutline.backup.postgres.ExtensionData;
-import cutline.backup.postgres.Session;
-import cutline.backup.postgres.DatabasePreflight;
-import cutline.backup.model.Database;
 import cutline.backup.cut.Cut;
 import cutline.backup.cut.Preflight;
 import cutline.backup.files.Spool;
@@ -11,7 +7,11 @@ import cutline.backup.kafka.Kafka;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
+import cutline.backup.model.Database;
 import cutline.backup.model.SavedConnector;
+import cutline.backup.postgres.DatabasePreflight;
+import cutline.backup.postgres.ExtensionData;
+import cutline.backup.postgres.Session;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

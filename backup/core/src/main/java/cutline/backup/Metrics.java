@@ -46,7 +46,8 @@ public final class Metrics {
    * Backup#keep}, because it compares the newest backup with the previous one.
    *
    * @param file should end in {@code .prom}
-   * @param parent the directory for all backups; if its newest backup is missing or unreadable, the time is 0. A {@link Backup#isMisdated misdated} one doesn't count
+   * @param parent the directory for all backups; if its newest backup is missing or unreadable, the
+   *     time is 0. A {@link Backup#isMisdated misdated} one doesn't count
    * @param hasSucceeded whether the latest attempt has succeeded
    * @throws BackupException if the file can't be written
    */
@@ -120,7 +121,9 @@ public final class Metrics {
   private static Optional<Manifest> newest(Path parent) {
     try {
       List<Backup> backups = Backup.list(parent);
-      return backups.isEmpty() || backups.getFirst().isMisdated() ? Optional.empty() : Optional.of(backups.getFirst().manifest());
+      return backups.isEmpty() || backups.getFirst().isMisdated()
+          ? Optional.empty()
+          : Optional.of(backups.getFirst().manifest());
     } catch (BackupException e) {
       return Optional.empty(); // This raises the alert, as it should.
     }

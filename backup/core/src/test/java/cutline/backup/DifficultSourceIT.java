@@ -223,7 +223,8 @@ class DifficultSourceIT {
     // This is short for 127.0.0.1, but Cutline takes it for the name of another machine.
     String url = servers.source.url("shop", BACKUP).replace("127.0.0.1", "127.1");
     assertRefusedAsInsecure(url);
-    assertThat(Check.of(Fixture.configuration(url + "?sslmode=disable"), BackupMethod.DUMP).failures())
+    assertThat(
+            Check.of(Fixture.configuration(url + "?sslmode=disable"), BackupMethod.DUMP).failures())
         .isEmpty();
 
     for (PostgresCluster server : List.of(servers.source, servers.target)) {
@@ -237,7 +238,7 @@ class DifficultSourceIT {
     assertRefusedAsInsecure(url.replace(BACKUP, OWNER));
     assertRefusedAsInsecure(url.replace(BACKUP, TwoServers.MASTER));
 
-    servers.inSource(OWNER, "CREATE TABLE sale AS SELECT 1 AS id; CREATE TABLE scratch ()");
+    servers.inSource(OWNER, "CREATE TABLE scratch ()");
     servers.set("\"exclude\": {\"tables\": [\"public.scratch\"]}");
     Backup backup =
         Backup.take(

@@ -97,7 +97,9 @@ class ExtensionsIT {
             .replace("pgmq.meta", "tiger.loader_platform")
             .replace("pgmq", "postgis_tiger_geocoder")
             .replace("''", "$$WHERE os = 'mine'$$"));
-    servers.restore(servers.take(), SUPERUSER);
-    assertThat(servers.inTarget(SUPERUSER, "SELECT os FROM tiger.loader_platform")).contains("mine");
+    assertThat(servers.restore(servers.take(), SUPERUSER))
+        .anyMatch(note -> note.matches(".*weren't compared.*: table tiger.loader_platform"));
+    assertThat(servers.inTarget(SUPERUSER, "SELECT os FROM tiger.loader_platform"))
+        .contains("mine");
   }
 }

@@ -241,7 +241,11 @@ public final class Kafka implements AutoCloseable {
         Map<TopicPartition, Commit> own = new HashMap<>();
         get(result.partitionsToOffsetAndMetadata(group), "Describe on group " + group)
             .forEach((partition, offset) ->
-                own.put(partition, offset == null ? new Commit(NO_OFFSET, "") : new Commit(offset.offset(), offset.metadata())));
+                own.put(
+                    partition,
+                    offset == null
+                        ? new Commit(NO_OFFSET, "")
+                        : new Commit(offset.offset(), offset.metadata())));
         offsets.put(group, own);
       }
     }

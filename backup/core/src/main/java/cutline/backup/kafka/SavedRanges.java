@@ -74,7 +74,13 @@ public record SavedRanges(
     }
     // If no group reads a topic, none of its records is finished.
     return new Manifest.Partition(
-        start, positions.isEmpty() || isWhole ? start : from, end, positions, unsettled, lost, metadata);
+        start,
+        positions.isEmpty() || isWhole ? start : from,
+        end,
+        positions,
+        unsettled,
+        lost,
+        metadata);
   }
 
   /**

@@ -1,6 +1,7 @@
 package cutline.backup.kafka;
 
 import static java.util.Objects.requireNonNull;
+
 import cutline.backup.files.RestoreJob;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Manifest;

@@ -22,7 +22,7 @@ public record DumpOptions(
     Exclusions exclude,
     Set<Risk> accept,
     @JsonSetter(nulls = Nulls.SET) Integer giveWaySeconds,
- String unchecked) {
+    String unchecked) {
 
   /** The default of {@link #giveWaySeconds}. */
   public static final int GIVE_WAY_SECONDS = 5;

@@ -281,7 +281,7 @@ public record Manifest(
       Map<String, Long> groups,
       List<String> unsettled,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> lost,
- @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> metadata) {
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> metadata) {
 
     /** Copies the collections. */
     public Partition {
@@ -301,7 +301,13 @@ public record Manifest(
      * @param unsettled the groups that had no valid offset
      * @param lost for each group whose offset retention had passed, that offset
      */
-    public Partition(long start, long from, long end, Map<String, Long> groups, List<String> unsettled, Map<String, Long> lost) {
+    public Partition(
+        long start,
+        long from,
+        long end,
+        Map<String, Long> groups,
+        List<String> unsettled,
+        Map<String, Long> lost) {
       this(start, from, end, groups, unsettled, lost, Map.of());
     }
   }

@@ -1,6 +1,5 @@
 package cutline.backup.postgres;
 
-import java.util.regex.Pattern;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Database;
@@ -10,6 +9,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Pattern;
 
 /** Connects through JDBC, and explains the driver's errors. */
 public final class Connections {

@@ -117,11 +117,16 @@ public record ExtensionData(List<BackupException> omissions, List<String> leftOu
     String commands =
         lost.stream()
             .filter(row -> row.is("is_added"))
-            .map(row -> "ALTER EXTENSION %s DROP %s %s;".formatted(
-                extension, row.text("type").toUpperCase(Locale.ROOT), row.text("identity")))
+            .map(row ->
+                "ALTER EXTENSION %s DROP %s %s;"
+                    .formatted(
+                        extension, row.text("type").toUpperCase(Locale.ROOT), row.text("identity")))
             .collect(joining(" "));
     String scripted =
-        lost.stream().filter(row -> !row.is("is_added")).map(ExtensionData::name).collect(joining(", "));
+        lost.stream()
+            .filter(row -> !row.is("is_added"))
+            .map(ExtensionData::name)
+            .collect(joining(", "));
     List<String> patterns =
         lost.stream()
             .map(ExtensionData::plainName)
@@ -129,7 +134,9 @@ public record ExtensionData(List<BackupException> omissions, List<String> leftOu
             .toList();
     return "has data that pg_dump leaves out, because it belongs to extension %s: %s. "
             .formatted(extension, lost.stream().map(ExtensionData::name).collect(joining(", ")))
-        + (commands.isEmpty() ? "" : "To save it, have the extension's owner run: %s ".formatted(commands))
+        + (commands.isEmpty()
+            ? ""
+            : "To save it, have the extension's owner run: %s ".formatted(commands))
         + (scripted.isEmpty()
             ? ""
             : "To save %s, update the extension, or see \"Tables of extensions\" in docs/backup/databases.md. "

@@ -8,7 +8,6 @@ import cutline.backup.debezium.DebeziumRestore;
 import cutline.backup.files.RestoreJob;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
-import cutline.backup.model.DumpOptions.Risk;
 import cutline.backup.model.Manifest;
 import cutline.backup.postgres.Budget;
 import cutline.backup.postgres.Connections;

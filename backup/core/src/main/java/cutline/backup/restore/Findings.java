@@ -1,8 +1,8 @@
 package cutline.backup.restore;
 
-import cutline.backup.model.DumpOptions;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.Database;
+import cutline.backup.model.DumpOptions;
 import cutline.backup.model.DumpOptions.Risk;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -41,7 +41,8 @@ final class Findings {
 
   /**
    * Returns whether the user vouches for the database's content. That holds only for the backup
-   * that they have named, or a forgotten key would let a later restore keep any tables that it finds.
+   * that they have named, or a forgotten key would let a later restore keep any tables that it
+   * finds.
    */
   boolean isUnchecked() {
     return options.unchecked().equals(backup);

@@ -42,7 +42,8 @@ final class RowChecksums {
    * PostgreSQL drops a leading line break whenever it prints an {@code xml} value, so such line
    * breaks don't count.
    *
-   * @param xmlColumns the columns whose types contain {@code xml}, each as in {@code "public"."invoice"."body"}
+   * @param xmlColumns the columns whose types contain {@code xml}, each as in {@code
+   *     "public"."invoice"."body"}
    */
   RowChecksums(Set<String> xmlColumns) {
     this.xmlColumns = xmlColumns;

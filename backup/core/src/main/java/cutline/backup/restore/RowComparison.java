@@ -34,6 +34,13 @@ record RowComparison(
           OR NOT (has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE')))
       """;
 
+  /** Returns the keys of the tables whose rows {@code pg_dump} leaves to their extensions. */
+  private static final String UNREGISTERED =
+      """
+      SELECT classid || ' ' || objid FROM pg_depend JOIN pg_extension e ON e.oid = refobjid
+      WHERE deptype = 'e' AND classid = 'pg_class'::regclass AND objid <> ALL (coalesce(extconfig, '{}'))
+      """;
+
   private static final String XML_COLUMNS =
       """
       SELECT format('"%s"."%s"."%s"', nspname, relname, attname)
@@ -75,9 +82,12 @@ record RowComparison(
 
   private Set<DatabaseObject> skipped(Inventory present, Exclusions excluded, Exclusions heartbeats)
       throws BackupException {
-    Set<String> keys = new HashSet<>(target.texts(UNREADABLE));
-    Set<DatabaseObject> unreadable =
-        present.objects().stream().filter(each -> keys.contains(each.key())).collect(toSet());
+    Set<DatabaseObject> unreadable = find(present, UNREADABLE);
+    // The user may have registered a table in the saved database.
+    Set<DatabaseObject> unregistered = new HashSet<>(find(present, UNREGISTERED));
+    List<String> filled = loaded.tablesAmong(names(unregistered));
+    unregistered.removeIf(each -> !filled.contains(each.name()));
+    note(filled, "their extensions haven't registered them here");
     Set<DatabaseObject> written = present.excluded(heartbeats);
     Set<DatabaseObject> leftOut = present.excluded(excluded);
     note(
@@ -88,9 +98,15 @@ record RowComparison(
             .toList(),
         "the restoring role can't read them");
     note(loaded.tablesAmong(names(written)), "a connector's heartbeats change them");
-    return Stream.concat(unreadable.stream(), written.stream())
+    return Stream.of(unreadable, unregistered, written)
+        .flatMap(Set::stream)
         .filter(each -> each.is("table") || each.is("sequence"))
         .collect(toSet());
+  }
+
+  private Set<DatabaseObject> find(Inventory present, String query) throws BackupException {
+    Set<String> keys = new HashSet<>(target.texts(query));
+    return present.objects().stream().filter(each -> keys.contains(each.key())).collect(toSet());
   }
 
   /**

@@ -1,6 +1,5 @@
 package cutline.backup.restore;
 
-import java.util.stream.Stream;
 import cutline.backup.model.Exclusions;
 import cutline.backup.postgres.DatabaseObject;
 import cutline.backup.postgres.Inventory;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Notes how a restored database differs from the saved one. A dump assumes a pristine target, so it
