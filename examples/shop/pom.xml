@@ -17,7 +17,7 @@
   <description>An ordinary application on PostgreSQL and Kafka</description>
 
   <properties>
-    <java.version>21</java.version>
+    <java.version>25</java.version>
   </properties>
 
   <dependencyManagement>
