@@ -44,6 +44,12 @@ public record ExtensionData(List<BackupException> omissions, List<String> leftOu
           """,
           Pattern.COMMENTS);
 
+  /**
+   * PostGIS fills this table, but users may add rows. After {@code pg_upgrade}, nothing tells the
+   * two apart, and the table must not make every backup fail.
+   */
+  private static final String TIGER_PLATFORMS = "tiger.loader_platform";
+
   private enum Content {
     NOTHING,
     FROM_SCRIPT,
@@ -96,6 +102,9 @@ public record ExtensionData(List<BackupException> omissions, List<String> leftOu
     }
     if (!session.is("pg_relation_size(%s) > 0".formatted(oid))) {
       return Content.NOTHING;
+    }
+    if (!relation.is("is_traceable") && plainName(relation).equals(TIGER_PLATFORMS)) {
+      return Content.FROM_SCRIPT;
     }
     // Planning a query calls the functions in the table's indexes. If an ordinary role owns the
     // table, its code would run with our privileges.

@@ -18,7 +18,8 @@ WITH members AS (
 )
 SELECT c.tableoid || ' ' || c.oid AS key, c.oid, c.oid::regclass AS identity, nspname, relname,
   CASE relkind WHEN 'S' THEN 'sequence' ELSE 'table' END AS type,
-  quote_ident(extname) AS extension, scripts, is_traceable AND NOT is_scripted AS is_added,
+  quote_ident(extname) AS extension, scripts, is_traceable,
+  is_traceable AND NOT is_scripted AS is_added,
   has_table_privilege(c.oid, 'SELECT') AND has_schema_privilege(n.oid, 'USAGE')
     AND NOT row_security_active(c.oid) AS is_readable,
   (SELECT rolsuper FROM pg_roles WHERE oid = relowner) AS is_trusted
