@@ -40,6 +40,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   private @Nullable StoreOpener opener;
   private String storeName = "";
   private boolean isStandby;
+  private boolean isInsecure;
   private Duration hangTimeout = Duration.ofSeconds(30);
   private @Nullable Path snapshot;
   private @Nullable Credentials credentials;
@@ -64,8 +65,9 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   /**
-   * Sets the port to listen on. Without {@link #tls}, only nodes on this machine can connect, and
-   * the node listens on the host that its {@link #peers} entry lists with this port.
+   * Sets the port to listen on. With {@link #tls} or {@link #insecure}, the node listens on all
+   * addresses. Otherwise, only nodes on this machine can connect, and the node listens on the host
+   * that its {@link #peers} entry lists with this port.
    */
   public NodeBuilder<S, M, A> listen(int port) {
     this.port = port;
@@ -74,8 +76,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
 
   /**
    * Like {@link #listen(int)}, but listens on one address of this machine. The address {@code
-   * 0.0.0.0} stands for all addresses. Without {@link #tls}, anyone who can reach the port from a
-   * different machine can pretend to be one of the other nodes.
+   * 0.0.0.0} stands for all addresses. Any address but a loopback address needs {@link #tls} or
+   * {@link #insecure}.
    */
   public NodeBuilder<S, M, A> listen(String address, int port) {
     host = address;
@@ -85,7 +87,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
 
   /**
    * Adds nodes to the system, with their names and addresses ({@code host:port}). If you include
-   * this node, you can leave out {@link #listen(int)}.
+   * this node, you can leave out {@link #listen(int)}. A host on the network needs {@link #tls} or
+   * {@link #insecure}.
    *
    * <p>To add a node to a running system, put it into everyone's peers, and restart the nodes one
    * at a time. Until all have the same peers, snapshots and restores are refused, and earlier
@@ -243,6 +246,17 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   /**
+   * Lets this node talk to other machines without {@link #tls}. Anyone who can reach its port can
+   * then pose as a peer, and so read and change the system's state. Use this only if something
+   * else, such as a service mesh, keeps strangers out. With {@code tls}, this setting has no
+   * effect.
+   */
+  public NodeBuilder<S, M, A> insecure() {
+    isInsecure = true;
+    return this;
+  }
+
+  /**
    * Sets the codec that converts states and messages to bytes, such as {@link Codec#json}. This
    * setting is required.
    */
@@ -266,7 +280,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    *
    * @throws IOException if the stored state or the snapshot can't be used, the port is taken, or
    *     the thread is interrupted while it waits as a {@link #standby}; the message says why
-   * @throws IllegalStateException if a required setting is missing; the message says which
+   * @throws IllegalStateException if a required setting is missing, such as {@link #tls} for an
+   *     address on the network; the message says which
    */
   public Node<S, M, A> start() throws IOException {
     Codec<S, M> chosen = codec;
@@ -327,22 +342,34 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   private InetSocketAddress address() {
-    if (host != null) {
-      return new InetSocketAddress(host, port);
+    if (credentials != null || isInsecure) {
+      return host == null ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
     }
-    if (credentials != null) {
-      return new InetSocketAddress(port);
-    }
+    // A node trusts the peers that it dials as much as those that dial it, so both must be here.
     peers.forEach((peer, all) -> {
       for (InetSocketAddress at : all) {
         if (!isHere(at.getHostString())) {
-          throw new IllegalStateException(
-              "%s is on another machine (%s): give both nodes certificates (tls), or listen on"
-                      .formatted(peer, at)
-                  + " an address that the other machine can reach");
+          throw unprotected(
+              "%s is on another machine (%s:%s)".formatted(peer, at.getHostString(), at.getPort()));
         }
       }
     });
+    InetSocketAddress address = host == null ? listedAddress() : new InetSocketAddress(host, port);
+    if (!address.isUnresolved() && !address.getAddress().isLoopbackAddress()) {
+      throw unprotected(
+          "%s would listen on %s, which other machines can reach"
+              .formatted(name, address.getHostString()));
+    }
+    return address;
+  }
+
+  private static IllegalStateException unprotected(String reason) {
+    return new IllegalStateException(
+        reason
+            + ": give each node a certificate with tls(directory), or call insecure() if anyone on the network may read and change the state");
+  }
+
+  private InetSocketAddress listedAddress() {
     List<InetSocketAddress> own = peers.get(name);
     if (own == null) {
       return new InetSocketAddress("localhost", port);

@@ -335,8 +335,19 @@ class CutlineTest {
         .hasMessageContaining("call store(directory), or inMemory()");
     assertThatThrownBy(() -> counter().peers(Map.of("B", "nowhere")))
         .hasMessage("the address of B is 'nowhere', not host:port");
-    assertThatThrownBy(() -> counter().peers(Map.of("B", "192.0.2.1:7101")).start())
-        .hasMessageContaining("B is on another machine");
+  }
+
+  @Test
+  void otherMachinesNeedTlsOrConsent() throws IOException {
+    Map<String, String> far = Map.of("B", "192.0.2.1:7101");
+    Map<String, String> own = Map.of("A", "192.0.2.1:7101");
+    assertThatThrownBy(() -> counter().listen("0.0.0.0", port).start().close())
+        .hasMessageContainingAll("A would listen on 0.0.0.0", "tls(", "insecure()");
+    assertThatThrownBy(() -> counter().peers(far).start().close())
+        .hasMessageContainingAll("B is on another machine", "tls(", "insecure()");
+    assertThatThrownBy(() -> counter().peers(own).listen("localhost", port).start().close())
+        .hasMessageContaining("A is on another machine");
+    counter().peers(own).listen("localhost", port).insecure().start().close();
   }
 
   @Test

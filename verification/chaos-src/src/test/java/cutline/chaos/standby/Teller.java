@@ -124,12 +124,14 @@ public final class Teller implements Application<Teller.State, Teller.Payment> {
     var builder =
         Cutline.node(name, this)
             .peers(NODES.stream().collect(Collectors.toMap(node -> node, Teller::addresses)))
-            .listen("0.0.0.0", Integer.getInteger("port"))
+            .listen(Integer.getInteger("port"))
             .codec(Codec.json(State.class, Payment.class))
             .store(database)
             .standby();
     if (Boolean.getBoolean("tls")) {
       builder.tls(Path.of("../certificates", name));
+    } else {
+      builder.insecure();
     }
     if (Boolean.getBoolean("asksAtLoad")) {
       onRestore =
