@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SilentMachinesIT {
 
   private static final String BRANCH =
-      "exec ./branch %s --insecure --quiet --store 'postgresql://three/bank?user=bank'";
+      "exec ./branch %s --insecure --quiet --store 'postgresql://three/bank?user=bank&sslmode=disable'";
 
   private final Machines machines;
 

@@ -51,7 +51,7 @@ public final class StoreOptions {
     if (kind.equals(ROCKSDB)) {
       RocksDbStore.preload();
     } else if (!kind.equals(MEMORY)) {
-      database = PostgresUrl.parse(kind, System.getenv("PGPASSWORD"));
+      database = PostgresUrl.parse(kind, System.getenv());
     }
   }
 

@@ -8,6 +8,7 @@ import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
 import cutline.servers.PostgresCluster;
+import cutline.testing.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +56,51 @@ class PostgresBranchIT {
           assertThat(a.err()).as("no uncommitted balance").contains("A stopped");
         }
       }
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aServerOnAnotherMachineMustProveItsIdentity() throws Exception {
+    Prerequisite.program("openssl", "openssl");
+    try (PostgresCluster server = new PostgresCluster()) {
+      server.create("bank");
+      setPassword(server, "first");
+      assertThat(firstLineFromAfar(server, ""))
+          .contains("does not support SSL", "sslmode=verify-full", "sslmode=disable")
+          .doesNotContain("password");
+
+      server.shell(
+          "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=other"
+              + " -keyout data/server.key -out data/server.crt");
+      server.execute("ALTER SYSTEM SET ssl = on");
+      server.kill();
+      server.start();
+      assertThat(firstLineFromAfar(server, "")).startsWith("A listening");
+      assertThat(firstLineFromAfar(server, "verify-full")).contains("root certificate");
+
+      server.kill();
+      server.shell("echo host all all all password >data/pg_hba.conf");
+      server.start();
+      assertThat(firstLineFromAfar(server, ""))
+          .contains("Channel binding", "sslmode=verify-full", "sslmode=disable")
+          .doesNotContain("pgpass");
+    }
+  }
+
+  /** The name db leads to this machine, but only a loopback address or localhost counts as that. */
+  private String firstLineFromAfar(PostgresCluster server, String mode) throws IOException {
+    Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 db localhost");
+    Map<String, String> environment =
+        Map.of(
+            "PGPASSFILE", "" + directory.resolve("pgpass"),
+            "PGSSLMODE", mode,
+            "CUTLINE_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + hosts);
+    String url = "postgresql://app@db:%d/bank".formatted(server.port());
+    try (Program branch =
+        Program.start(
+            directory, environment, Program.command("branch", "A", "0", "--store", url))) {
+      return branch.awaitErr("A listening .*|cutline branch: .*").err().getFirst();
     }
   }
 

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientException;
 import java.util.List;
+import java.util.Locale;
 
 /** Interprets errors by their SQLSTATE (PostgreSQL's manual, appendix A). */
 final class SqlErrors {
@@ -54,6 +55,15 @@ final class SqlErrors {
   }
 
   static String withRemedy(SQLException e) {
+    // The driver reports these two under the same state as a missing password.
+    if (reason(e).toLowerCase(Locale.ROOT).contains("channel binding")) {
+      return reason(e)
+          + "; use a SCRAM login, or have the server's certificate checked instead: put sslmode=verify-full into the URL, without channelBinding. On a private network, sslmode=disable turns TLS off";
+    }
+    if ("08004".equals(e.getSQLState()) && reason(e).contains("SSL")) {
+      return reason(e)
+          + "; turn on TLS at the server, ideally with a certificate for sslmode=verify-full. On a private network, you can put sslmode=disable into the URL instead, without channelBinding";
+    }
     return reason(e)
         + switch (String.valueOf(e.getSQLState())) {
           case "08001" -> "; check the address, and that a primary server is running there";

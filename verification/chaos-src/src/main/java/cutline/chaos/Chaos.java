@@ -9,7 +9,6 @@ import cutline.bank.domain.TrafficSettings;
 import cutline.bank.wire.Status;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
-import cutline.cli.command.ThisProgram;
 import cutline.operations.TransportProtocol;
 import cutline.operations.UnavailableException;
 import cutline.operations.supervisor.LocalBank;
@@ -64,6 +63,7 @@ final class Chaos implements AutoCloseable {
       TransportProtocol protocol,
       long total,
       TrafficSettings traffic,
+      List<String> program,
       String store,
       Consumer<String> progress)
       throws IOException,
@@ -77,7 +77,7 @@ final class Chaos implements AutoCloseable {
         new LocalBank(
             BankDefinition.ofBranches(total, LocalBank.members(branches), traffic)
                 .withOrder(protocol.order()),
-            ThisProgram.command(),
+            program,
             List.of("--ledger", "--store", store),
             _ -> {},
             false);

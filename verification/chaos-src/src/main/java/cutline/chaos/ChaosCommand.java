@@ -5,6 +5,7 @@ import cutline.bank.domain.TrafficSettings;
 import cutline.cli.Main;
 import cutline.cli.command.Interrupts;
 import cutline.cli.command.Platform;
+import cutline.cli.command.ThisProgram;
 import cutline.cli.command.TransportOptions;
 import cutline.cli.command.UsageErrors;
 import cutline.cli.text.Formats;
@@ -99,6 +100,7 @@ public final class ChaosCommand implements Callable<Integer> {
             protocol,
             total,
             TrafficSettings.irregular(every, delay, MAX_AMOUNT, chosen),
+            ThisProgram.command(),
             "rocksdb",
             progress)) {
       ChaosReport report = chaos.run(chosen, kills, () -> null);

@@ -3,11 +3,13 @@ package cutline.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.cli.command.ExitCode;
+import cutline.cli.command.ThisProgram;
 import cutline.cli.testing.SocketBank;
 import cutline.operations.TransportProtocol;
 import cutline.servers.PostgresCluster;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -50,11 +52,13 @@ class PostgresChaosIT {
         servers.stream()
             .map(server -> "127.0.0.1:" + server.port())
             .collect(Collectors.joining(","));
-    String url =
-        "postgresql://%s/bank?user=app&password=%s".formatted(hosts, PostgresCluster.PASSWORD);
+    String url = "postgresql://app@%s/bank".formatted(hosts);
+    List<String> program = new ArrayList<>(ThisProgram.command());
+    program.addAll(
+        0, List.of("env", "PGPASSFILE=" + System.getProperty(PostgresCluster.PASSWORD_FILE)));
 
     try (Chaos chaos =
-        new Chaos(4, TransportProtocol.TCP, 4_000, SocketBank.TRAFFIC, url, IO::println)) {
+        new Chaos(4, TransportProtocol.TCP, 4_000, SocketBank.TRAFFIC, program, url, IO::println)) {
       ChaosReport report = chaos.run(1, KILLS, () -> harmThePrimary(chaos));
       System.out.println(report.json());
       assertThat(List.of(crashes, failovers)).containsExactly(CRASHES, FAILOVERS);
