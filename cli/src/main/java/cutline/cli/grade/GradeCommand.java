@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Runs a student's bank, and finds its mistakes.",
       "The bank can be written in any language. Without FOLDER, it is in the current "
-          + "directory, and runs in a sandbox if this machine has one."
+          + "directory. It runs in a sandbox."
     },
     mixinStandardHelpOptions = true)
 public final class GradeCommand implements Callable<Integer> {

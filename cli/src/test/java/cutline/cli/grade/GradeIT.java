@@ -10,6 +10,7 @@ import cutline.testing.Prerequisite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,7 +84,7 @@ class GradeIT {
   }
 
   @Test
-  void oneBankRunsWithAWarningWhereTheSandboxDoesNotWork() throws Exception {
+  void oneBankDoesNotRunWhereTheSandboxDoesNotWork() throws Exception {
     Path bwrap = Files.writeString(directory.resolve("bwrap"), "echo no namespaces; exit 1\n");
     assertThat(bwrap.toFile().setExecutable(true)).isTrue();
     try (Program grade =
@@ -91,10 +92,32 @@ class GradeIT {
             directory,
             Map.of("PATH", directory + ":" + System.getenv("PATH")),
             Program.command("grade", "--round=late", "--branch=touch ran"))) {
-      assertThat(grade.exitCode()).isEqualTo(ExitCode.INCOMPLETE);
-      assertThat(grade.err().getFirst()).contains("with all your rights", "no namespaces");
+      assertThat(grade.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
+      assertThat(grade.err().getFirst()).contains("--no-sandbox", "no namespaces");
     }
-    assertThat(directory.resolve("ran")).exists();
+    assertThat(directory.resolve("ran")).doesNotExist();
+  }
+
+  @Test
+  void theGuidesRecipeCompilesOnceWhateverAnEarlierGradingHasLeft() throws Exception {
+    Prerequisite.program("flock", "util-linux");
+    Path make = Files.writeString(directory.resolve("make"), "echo make $@\n");
+    assertThat(make.toFile().setExecutable(true)).isTrue();
+    String recipe =
+        Files.readAllLines(Path.of("../docs/teach/grading.md")).stream()
+            .filter(line -> line.startsWith("build="))
+            .findFirst()
+            .orElseThrow();
+    for (int grading = 0; grading < 2; grading++) {
+      try (Program branches =
+          Program.start(
+              directory,
+              Map.of("PATH", directory + ":" + System.getenv("PATH")),
+              List.of("sh", "-c", recipe + "; sh -c \"$build true\"; sh -c \"$build true\""))) {
+        assertThat(branches.exitCode()).isZero();
+        assertThat(branches.out()).containsExactly("make -B");
+      }
+    }
   }
 
   @Test

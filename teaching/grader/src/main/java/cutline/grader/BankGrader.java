@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Grades the bank in the current directory.
  *
- * @param wantsSandbox whether to isolate the bank if this machine can
+ * @param isSandboxed whether to isolate the bank
  * @param shared files and folders that a sandboxed bank may read
  */
-public record BankGrader(Settings settings, boolean wantsSandbox, List<Path> shared) {
+public record BankGrader(Settings settings, boolean isSandboxed, List<Path> shared) {
 
   /** The {@code picture} is {@code null} if grading broke off. */
   public record Graded(Grade grade, Results.@Nullable Picture picture) {}
@@ -25,16 +25,17 @@ public record BankGrader(Settings settings, boolean wantsSandbox, List<Path> sha
    * Runs the rounds.
    *
    * @param progress is called before each round
-   * @param warnings gets a sentence if the sandbox doesn't work, or may have kept the bank from
-   *     running
-   * @throws IOException if a shared file is missing, or the grader can't run
+   * @param warnings gets a sentence if the sandbox may have kept the bank from running
+   * @throws IOException if the sandbox doesn't work, a shared file is missing, or the grader can't
+   *     run
    */
   public Graded grade(Consumer<Round> progress, Consumer<String> warnings)
       throws IOException, InterruptedException {
-    if (!wantsSandbox || !hasSandbox(warnings)) {
+    if (!isSandboxed) {
       Results results = new Grader(settings).grade((round, _) -> progress.accept(round));
       return new Graded(results.grade(), results.picture());
     }
+    Sandbox.check();
     Path folder = Path.of("").toRealPath();
     Sandbox sandbox = new Sandbox(folder, Sandbox.readable(shared), List.of());
     Worker.Job job = new Worker.Job(settings, sandbox, ControlGroup.prefix());
@@ -44,17 +45,5 @@ public record BankGrader(Settings settings, boolean wantsSandbox, List<Path> sha
           "The sandbox hides your files outside this folder. If the bank needs some, add --share PATH, or --no-sandbox if you trust it.");
     }
     return graded;
-  }
-
-  private static boolean hasSandbox(Consumer<String> warnings) throws InterruptedException {
-    try {
-      Sandbox.check();
-      return true;
-    } catch (IOException e) {
-      warnings.accept(
-          "The bank runs with all your rights, because it can't be isolated (%s). For a sandbox, %s."
-              .formatted(e.getMessage(), Sandbox.ADVICE));
-      return false;
-    }
   }
 }

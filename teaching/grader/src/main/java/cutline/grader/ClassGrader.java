@@ -40,14 +40,7 @@ public record ClassGrader(
       throws IOException, InterruptedException {
     List<Path> folders = folders(submissions);
     if (isSandboxed) {
-      try {
-        Sandbox.check();
-      } catch (IOException e) {
-        throw new IOException(
-            "the submissions can't be isolated (%s); %s, or add --no-sandbox if you trust them with your files and the marks"
-                .formatted(e.getMessage(), Sandbox.ADVICE),
-            e);
-      }
+      Sandbox.check();
     }
     if (output.toFile().getCanonicalFile().toPath().startsWith(submissions.toRealPath())) {
       throw new IOException(

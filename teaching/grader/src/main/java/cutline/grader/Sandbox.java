@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 record Sandbox(Path submission, List<Path> shared, List<Path> hidden) {
 
   static final String SCRATCH = "/dev/shm";
-  static final String ADVICE = "install bubblewrap 0.8 or later and iproute2 on Linux";
 
   private static final Path JDK = Path.of(System.getProperty("java.home"));
   private static final String COPY = SCRATCH + "/submission";
@@ -93,10 +92,17 @@ record Sandbox(Path submission, List<Path> shared, List<Path> hidden) {
 
   /** Throws if this machine can't run both layers. */
   static void check() throws IOException, InterruptedException {
-    execute(
-        Stream.of(words(OUTER), route(), inner(), words(SHELL + " true"))
-            .flatMap(List::stream)
-            .toList());
+    try {
+      execute(
+          Stream.of(words(OUTER), route(), inner(), words(SHELL + " true"))
+              .flatMap(List::stream)
+              .toList());
+    } catch (IOException e) {
+      throw new IOException(
+          "the sandbox doesn't work here (%s); install bubblewrap 0.8 or later and iproute2 on Linux. For your own bank, or code that you trust with all your files, add --no-sandbox"
+              .formatted(e.getMessage()),
+          e);
+    }
   }
 
   /** Returns Cutline's JDK and these files, as a value for {@link #shared}. */
