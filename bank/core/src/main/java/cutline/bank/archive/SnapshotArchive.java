@@ -8,7 +8,9 @@ import cutline.runtime.files.PrivateFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.nio.channels.ClosedByInterruptException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -24,12 +26,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory of completed snapshots, one file each (docs/formats.md). Several processes may share
- * the directory.
+ * A directory of completed snapshots, one file each (docs/formats.md). Several processes and banks
+ * may share the directory.
  */
 public final class SnapshotArchive {
 
@@ -37,13 +41,19 @@ public final class SnapshotArchive {
 
   private static final int MAX_BYTES = 64 << 20;
 
+  /** One of a file's last fields. Reading only the tail spares us parsing every file. */
+  private static final Pattern BANK = Pattern.compile(",\"bank\":\"([0-9a-f]{32})\",");
+
+  private static final int TAIL_BYTES = 256;
+
   private final Path directory;
   private final int maxSnapshots;
 
   /** The files of the last listing. They never change, so each is examined once. */
   private volatile Map<Path, Dated> known = Map.of();
 
-  private record Dated(ArchiveName name, long archivedAt) {}
+  /** {@code bank} is {@code null} if the file is unreadable or truncated. */
+  private record Dated(ArchiveName name, long archivedAt, @Nullable String bank) {}
 
   public SnapshotArchive(Path directory, int maxSnapshots) {
     this.directory = directory;
@@ -55,8 +65,8 @@ public final class SnapshotArchive {
   }
 
   /**
-   * Adds a snapshot, but never in place of a different one. If there are too many snapshots, the
-   * oldest are deleted.
+   * Adds a snapshot, but never in place of a different one. If its bank has too many snapshots, the
+   * oldest are deleted. Another bank's snapshots stay, because they may be all that is left of it.
    */
   public ArchiveName add(ArchivedSnapshot snapshot) throws IOException {
     PrivateFiles.createDirectories(directory);
@@ -70,7 +80,8 @@ public final class SnapshotArchive {
     List<Dated> before = dated();
     long last = before.isEmpty() ? 0 : before.getLast().archivedAt();
     write(name.file(), content, Math.max(System.currentTimeMillis(), last + 1));
-    for (Dated old : before.subList(0, Math.max(0, before.size() + 1 - maxSnapshots))) {
+    List<Dated> own = before.stream().filter(each -> snapshot.bank().equals(each.bank())).toList();
+    for (Dated old : own.subList(0, Math.max(0, own.size() + 1 - maxSnapshots))) {
       if (!Files.exists(keepFile(old.name()))) {
         Files.deleteIfExists(directory.resolve(old.name().file()));
       }
@@ -142,7 +153,7 @@ public final class SnapshotArchive {
           found.put(file, examined);
         } else if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
           ArchiveName.parse(file.getFileName().toString())
-              .map(name -> new Dated(name, file.toFile().lastModified()))
+              .map(name -> new Dated(name, file.toFile().lastModified(), bankOf(file)))
               .ifPresent(dated -> found.put(file, dated));
         }
       }
@@ -157,6 +168,18 @@ public final class SnapshotArchive {
             .thenComparingInt(dated -> dated.name().id().length())
             .thenComparing(dated -> dated.name().id()));
     return snapshots;
+  }
+
+  private static @Nullable String bankOf(Path file) {
+    try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
+      byte[] tail = new byte[(int) Math.min(in.length(), TAIL_BYTES)];
+      in.seek(in.length() - tail.length);
+      in.readFully(tail);
+      Matcher bank = BANK.matcher(new String(tail, StandardCharsets.UTF_8));
+      return bank.find() ? bank.group(1) : null;
+    } catch (IOException e) {
+      return null;
+    }
   }
 
   /**

@@ -282,6 +282,14 @@ class SnapshotArchiveTest {
   }
 
   @Test
+  void aBankDeletesOnlyItsOwnSnapshots() throws Exception {
+    archive(2).add(Archived.of(Archived.OTHER_BANK, "B", 1));
+    ArchiveName damaged = archive(2).add(Archived.of(Archived.OTHER_BANK, "B", 2));
+    Files.writeString(directory.resolve(damaged.file()), "{");
+    assertThat(add(archive(2), 1, 4)).containsExactly("B.1.1", "B.1.2", "A.1.3", "A.1.4");
+  }
+
+  @Test
   void clockChangesDoNotDeleteNewSnapshots() throws Exception {
     add(archive(3), 1, 3);
     for (String file : files()) {
@@ -370,7 +378,7 @@ class SnapshotArchiveTest {
       writer.get();
     }
     List<ArchiveName> left = archive().names();
-    assertThat(left).hasSizeBetween(1, 21);
+    assertThat(left).hasSizeBetween(2, 42);
     for (ArchiveName name : left) {
       archive().read(name);
     }
