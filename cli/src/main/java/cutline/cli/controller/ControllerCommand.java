@@ -74,7 +74,8 @@ public final class ControllerCommand implements Callable<Integer> {
       names = "--timeout",
       paramLabel = "TIME",
       defaultValue = "30s",
-      description = "How long to wait for branches (default: ${DEFAULT-VALUE}).")
+      description =
+          "How long to wait for branches (default: ${DEFAULT-VALUE}, but no limit for those that haven't started yet).")
   private Duration timeout = Duration.ZERO;
 
   @Option(
@@ -141,7 +142,9 @@ public final class ControllerCommand implements Callable<Integer> {
                 TrafficSettings.irregular(every, delay, maxAmount, chosen))
             .withOrder(protocol.order());
     BankDefinition bank = from == null ? listed : startFrom(from, listed);
-    ControllerSettings options = new ControllerSettings(count, interval, timeout, chosen);
+    boolean waitsForStart = !spec.commandLine().getParseResult().hasMatchedOption("--timeout");
+    ControllerSettings options =
+        new ControllerSettings(count, interval, timeout, chosen, waitsForStart);
     try (Publisher publisher = new Publisher()) {
       return new ControllerRunner(System.out, System.err, json, new RunningBanks(), publisher)
           .run(bank, tls.directory(), options, interrupts);

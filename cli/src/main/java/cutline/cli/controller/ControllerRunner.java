@@ -67,6 +67,7 @@ public final class ControllerRunner implements ControllerListener {
   private final Ticker ticker;
   private long hintAt;
   private Function<List<String>, Optional<String>> hint = _ -> Optional.empty();
+  private Function<ControllerException, Optional<String>> overdueHint = _ -> Optional.empty();
   private final SnapshotTally tally = new SnapshotTally();
 
   public ControllerRunner(
@@ -106,6 +107,7 @@ public final class ControllerRunner implements ControllerListener {
     members = bank.members().size();
     hintAt = ticker.nanos() + HINT_DELAY.toNanos();
     hint = awaited -> ControllerHints.whileWaiting(awaited, bank, tls);
+    overdueHint = reason -> Optional.ofNullable(ControllerHints.addTo(reason, bank, tls).hint());
     try (Network network = TransportProtocol.of(bank.order()).open(tls);
         Controller controller =
             new Controller(
@@ -142,12 +144,19 @@ public final class ControllerRunner implements ControllerListener {
     }
     if (!isRunning && ticker.nanos() >= hintAt) {
       hintAt = Long.MAX_VALUE;
-      hint.apply(branches)
-          .ifPresent(text -> {
-            progress.erase();
-            err.println(Untrusted.line("hint: " + text));
-          });
+      hint.apply(branches).ifPresent(text -> printLine("hint: " + text));
     }
+  }
+
+  @Override
+  public void overdue(ControllerException reason) {
+    printLine("still waiting (Ctrl-C ends this): " + reason.getMessage());
+    overdueHint.apply(reason).ifPresent(text -> printLine("hint: " + text));
+  }
+
+  private void printLine(String text) {
+    progress.erase();
+    err.println(Untrusted.line(text));
   }
 
   private void printWaiting(List<String> awaited) {

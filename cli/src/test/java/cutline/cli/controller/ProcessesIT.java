@@ -233,6 +233,16 @@ class ProcessesIT {
 
   @Tag("long")
   @Test
+  void aControllerOutwaitsItsHint() throws Exception {
+    int port = FreePorts.one();
+    Program controller = start("controller", "9", file("A 127.0.0.1 " + port), "--count", "1");
+    controller.awaitErr("waiting for A").awaitErr("hint: start each branch, .*");
+    start("branch", "A", "" + port);
+    assertThat(controller.exitCode()).as("%s", controller.err()).isZero();
+  }
+
+  @Tag("long")
+  @Test
   void aBranchMayMoveToAnotherAddress() throws Exception {
     String portOfA = "" + FreePorts.one();
     Program a = start("branch", "A", portOfA);

@@ -239,7 +239,7 @@ public final class Controller implements AutoCloseable {
       throws ControllerException, InterruptedException {
     Map<String, Status> statuses = new LinkedHashMap<>();
     List<ControllerException> refusals = new ArrayList<>();
-    long deadline = ticker.nanos() + settings.timeout().toNanos();
+    Wait wait = new Wait();
     List<String> missing =
         connections.ask(
             branches,
@@ -249,21 +249,49 @@ public final class Controller implements AutoCloseable {
               statuses.put(branch, reply.getStatus());
               return reply.hasStatus() || reply.hasRefused();
             },
-            () -> deadline,
-            new MemberConnections.PeriodicAction(Duration.ofSeconds(1), listener::waiting));
+            wait::deadline,
+            new MemberConnections.PeriodicAction(Duration.ofSeconds(1), wait::report));
     if (!refusals.isEmpty()) {
       throw refusals.getFirst();
     }
     if (!missing.isEmpty()) {
-      String message =
-          "no answer within %s from %s"
-              .formatted(Durations.text(settings.timeout()), describe(missing));
-      throw new ControllerException(
-          Kind.UNREACHABLE,
-          message,
-          missing.stream().filter(connections::isAbsent).findFirst().orElse(null));
+      throw unreachable(missing);
     }
     return statuses;
+  }
+
+  /**
+   * A wait for the branches' answers. With {@link ControllerSettings#waitsForStart}, the timeout
+   * runs only once something listens at every address. So the user can take any time to start a
+   * branch, but a failure that waiting won't fix, such as a wrong certificate, still ends the wait.
+   */
+  private final class Wait {
+    private long deadline = ticker.nanos() + settings.timeout().toNanos();
+    private long overdueAt = deadline;
+
+    long deadline() {
+      if (settings.waitsForStart()
+          && connections.unanswered().stream().anyMatch(connections::isAbsent)) {
+        deadline = ticker.nanos() + settings.timeout().toNanos();
+      }
+      return deadline;
+    }
+
+    void report(List<String> missing) {
+      listener.waiting(missing);
+      if (ticker.nanos() >= overdueAt && ticker.nanos() < deadline() && !missing.isEmpty()) {
+        overdueAt = Long.MAX_VALUE;
+        listener.overdue(unreachable(missing));
+      }
+    }
+  }
+
+  private ControllerException unreachable(List<String> missing) {
+    return new ControllerException(
+        Kind.UNREACHABLE,
+        "no answer within %s from %s"
+            .formatted(Durations.text(settings.timeout()), describe(missing)),
+        missing.stream().filter(connections::isAbsent).findFirst().orElse(null));
   }
 
   private Optional<ControllerException> refusal(String branch, Reply reply) {

@@ -12,6 +12,9 @@ public interface ControllerListener {
   /** Called repeatedly while these branches haven't answered. */
   default void waiting(List<String> branches) {}
 
+  /** Called if the timeout has passed, but the controller keeps waiting for a branch to start. */
+  default void overdue(ControllerException reason) {}
+
   /** {@code attached} is true if the bank was already running when this controller connected. */
   default void running(BankDefinition bank, boolean attached) {}
 

@@ -119,7 +119,10 @@ final class MemberConnections implements AutoCloseable {
 
   boolean isAbsent(String branch) {
     Link link = links.get(branch);
-    return link != null && link.failure != null && link.failure.isAbsent();
+    return link != null
+        && link.connection == null
+        && link.failure != null
+        && link.failure.isAbsent();
   }
 
   List<String> unreachable() {
