@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -50,6 +51,11 @@ final class JsonFormat {
 
   /** The first byte if a name differs from its label. Earlier versions refuse it. */
   private static final byte OTHER_NAMES = 3;
+
+  /** Jackson's advice to change its settings, which the user of a codec can't follow. */
+  private static final Pattern ADVICE =
+      Pattern.compile(
+          " \\([^()]*(Feature[. ]|`CoercionConfig`)[^()]*\\)|: (enable|disable|not allowed as per) \\S*Feature\\..*");
 
   private final Class<?> type;
   private final JsonTypes parts;
@@ -198,7 +204,7 @@ final class JsonFormat {
       }
       return value;
     } catch (JacksonException e) {
-      throw invalid(e.getOriginalMessage() + field(e), e);
+      throw invalid(ADVICE.matcher(e.getOriginalMessage()).replaceAll("") + field(e), e);
     } catch (IOException | ArithmeticException | NumberFormatException e) {
       throw invalid(e.getMessage(), e);
     }

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks which stored JSON the codec reads, and which it refuses. */
 @SuppressWarnings({"ArrayRecordComponent", "UnusedVariable"}) // These types imitate users' types.
@@ -142,6 +143,15 @@ class JsonReadingTest {
   @MethodSource
   void accepted(String json, Class<?> type, Object expected) throws IOException {
     assertThat(read(json, type)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"1\"", "1.5", "NaN", "/**/1", "1 2"})
+  void noErrorNamesASettingOfJackson(String json) {
+    assertThatIOException()
+        .isThrownBy(() -> read(json, Long.class))
+        .withMessageNotContaining("Feature")
+        .withMessageNotContaining("Config");
   }
 
   @Test

@@ -29,7 +29,8 @@ public final class ClientsFile {
           "tls");
 
   private static final List<String> CLIENT_KEYS = List.of("id", "host", "ip", "port", "balance");
-  private static final String CONTENT = "a JSON object with \"clients\"";
+  private static final String CONTENT =
+      "a JSON object such as {\"clients\": [{\"id\": 1, \"host\": \"127.0.0.1\", \"port\": 9101}]}";
 
   private ClientsFile() {}
 
@@ -44,11 +45,31 @@ public final class ClientsFile {
   }
 
   static ClientsConfig parse(String file, String text) throws ConfigurationException {
-    if (text.isBlank()) {
-      throw new FilePosition(file, 1, 1)
-          .error("the file is empty (it should contain " + CONTENT + ")");
+    try {
+      return config(JsonValue.read(file, text));
+    } catch (ConfigurationException e) {
+      // A file in another shape has many mistakes. Without an example, its author would learn the
+      // right shape one refusal at a time.
+      throw startsWithClient(file, text)
+          ? e
+          : new ConfigurationException(
+              "%s (the file should contain %s)".formatted(e.getMessage(), CONTENT), e);
     }
-    JsonValue root = JsonValue.read(file, text);
+  }
+
+  private static boolean startsWithClient(String file, String text) {
+    try {
+      List<JsonValue> clients = JsonValue.read(file, text).get("clients").items();
+      if (!clients.isEmpty()) {
+        member(clients.getFirst());
+      }
+      return !clients.isEmpty();
+    } catch (ConfigurationException e) {
+      return false;
+    }
+  }
+
+  private static ClientsConfig config(JsonValue root) throws ConfigurationException {
     root.requireOnly(KEYS);
     return new ClientsConfig(
         clients(root.get("clients"), root.find("balance", ClientsFile::dollars, 1_000L)),

@@ -42,11 +42,18 @@ public record JsonValue(FilePosition place, String name, @Nullable Object conten
     } catch (JacksonException e) {
       TokenStreamLocation location = e.getLocation();
       throw (location == null ? new FilePosition(file, 1, 1) : place(file, location))
-          .error(
-              "this is not JSON: " + e.getOriginalMessage().replaceFirst(" \\((start|not).*", ""));
+          .error("this is not JSON: " + withoutSettings(e.getOriginalMessage()));
     } catch (NumberFormatException e) {
       throw new FilePosition(file, 1, 1).error("a number is out of range");
     }
+  }
+
+  /** Removes from one of Jackson's messages its advice on settings, which a user can't follow. */
+  public static String withoutSettings(String message) {
+    return message
+        .replaceFirst("(?s)(: enable `| \\((start|not|consider|for \\w+ starting) ).*", "")
+        .replaceFirst(" require enabling `.*", " aren't allowed")
+        .replaceFirst(", from `.*", ")");
   }
 
   private static JsonValue read(String file, JsonParser parser, FilePosition place, String name) {

@@ -49,7 +49,7 @@ final class ClientsFileExamples {
 
   static Stream<Arguments> notJson() {
     return Stream.of(
-        invalid("", ":1:1: the file is empty (it should contain a JSON object with \"clients\")"),
+        invalid("", ":1:1: the file is empty (the file should contain a JSON object such as "),
         invalid("{\"clients\": [\n  {\"id\": 1,", ":2:12: this is not JSON: Unexpected end"),
         invalid("{\"balance\": 1,\n}", ":2:1: this is not JSON: Unexpected character ('}'"),
         invalid(

@@ -2,6 +2,7 @@ package cutline.bank.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import cutline.bank.config.ClientsConfig.Entry;
 import cutline.bank.domain.DurationRange;
@@ -15,15 +16,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientsFileTest {
 
   private static final Path EXAMPLE = Path.of("../../config.json");
+
+  private static final String SHAPE =
+      "{\"clients\": [{\"id\": 1, \"host\": \"127.0.0.1\", \"port\": 9101}]}";
 
   @TempDir private Path directory;
 
@@ -142,6 +148,42 @@ class ClientsFileTest {
   }
 
   @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "X 127.0.0.1 9101",
+        "[{\"id\": 1}]",
+        "{\"accounts\": {\"X\": [\"127.0.0.1\", \"9101\", 1000]}}",
+        "{\"clients\": {\"X\": [\"127.0.0.1\", \"9101\", 1000]}}",
+        "{\"clients\": [[\"127.0.0.1\", \"9101\", 1000]], \"money\": 5}",
+        "{\"clients\": [{\"id\": \"X\", \"host\": \"h\", \"port\": \"9101\"}]}"
+      })
+  void aFileInAnotherShapeIsShownOneThatWorks(String text) throws ConfigurationException {
+    String message = String.valueOf(catchThrowable(() -> parse(text)).getMessage());
+    assertThat(message).endsWith(SHAPE + ")");
+    assertThat(parse(SHAPE).clients()).hasSize(1);
+  }
+
+  @Test
+  void aFileInTheRightShapeNeedsNoExample() {
+    assertThatThrownBy(() -> parse(ClientsFileExamples.and("\"probability\": 2")))
+        .hasMessageEndingWith("must be from 0 to 1");
+  }
+
+  static Stream<String> extensionsOfJson() {
+    return Stream.of(
+        "NaN", "-Infinity", "+1", "0x1F", "\u001e1", "[1}", "[", "/**/1", "1".repeat(2_000));
+  }
+
+  @ParameterizedTest
+  @MethodSource("extensionsOfJson")
+  void noErrorNamesASettingOfTheParser(String value) {
+    assertThatThrownBy(() -> parse("{\"balance\": " + value))
+        .message()
+        .contains("this is not JSON")
+        .doesNotContain("`", "Feature", "enabl", "Source");
+  }
+
+  @ParameterizedTest
   @CsvSource({"balance, 1.000", "maxAmount, 25.000", "balance, 1.500"})
   void aPointThatMayGroupThousandsIsRefused(String key, String amount) {
     assertThatThrownBy(() -> parse(ClientsFileExamples.and("\"%s\": %s".formatted(key, amount))))
@@ -171,11 +213,11 @@ class ClientsFileTest {
   void unreadableFilesAreNamed() throws IOException {
     assertUnreadable(
         directory.resolve("none"),
-        ": no such file (it should contain a JSON object with \"clients\")");
+        ": no such file (it should contain a JSON object such as " + SHAPE + ")");
     assertUnreadable(directory, " is a directory, not a file");
     assertUnreadable(
         Files.createFile(directory.resolve("empty")),
-        ":1:1: the file is empty (it should contain a JSON object with \"clients\")");
+        ":1:1: the file is empty (the file should contain a JSON object such as " + SHAPE + ")");
     assertUnreadable(
         Files.write(
             directory.resolve("latin1"), "\"Zürich\"".getBytes(StandardCharsets.ISO_8859_1)),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.config.FilePosition;
+import cutline.bank.config.JsonValue;
 import cutline.bank.config.TextFile;
 import cutline.core.Channel;
 import cutline.core.ChannelOrder;
@@ -157,7 +158,9 @@ public record WorldFile(
     }
     return e.getCause() instanceof IllegalArgumentException cause
         ? String.valueOf(cause.getMessage())
-        : e.getOriginalMessage().replaceAll("`[\\w.]+[.$](\\w+)`", "$1").replaceAll(" ?[(;].*", "");
+        : JsonValue.withoutSettings(e.getOriginalMessage())
+            .replaceAll("`[\\w.]+[.$](\\w+)`", "$1")
+            .replaceAll(" ?[(;].*", "");
   }
 
   public String text() {

@@ -113,6 +113,12 @@ class WorldFileTest {
   }
 
   @Test
+  void noErrorNamesASettingOfTheParser() {
+    assertThatThrownBy(() -> WorldFile.parse("w", "{\"seed\": NaN}"))
+        .hasMessageEndingWith("Non-standard token 'NaN'");
+  }
+
+  @Test
   void nullIsNotAWorld() {
     assertThatThrownBy(() -> WorldFile.parse("w", "null"))
         .isInstanceOf(ConfigurationException.class)
