@@ -196,7 +196,7 @@ class FrozenStoresTest {
   private static String refusal(Node<Long, Long, Sum> node, String text) {
     var call = node.run((_, _) -> {});
     CutlineTest.assertRefused(call, Reason.OUTDATED_STATE, text);
-    return call.exceptionNow().getMessage();
+    return String.valueOf(call.exceptionNow().getMessage());
   }
 
   /** A was started from a store that lacks something, and has stored B's report of that. */
