@@ -155,7 +155,8 @@ final class SimulatedProcess implements BugInjector.Site {
             () -> largestDelay,
             world.plan.limits(name),
             world.plan.snapshotLimits(name),
-            false);
+            false,
+            NodeConfig.Probes.PEERS);
     try {
       engine =
           new Engine<>(

@@ -34,7 +34,7 @@ final class SimulatedStore implements Store {
   private @Nullable Batch torn;
   private Operation.@Nullable CrashPoint trap;
   private int skip;
-  private boolean isInPlace;
+  private boolean isAtRecordedLocation;
 
   SimulatedStore(int process, Oracle oracle) {
     this.process = process;
@@ -50,13 +50,13 @@ final class SimulatedStore implements Store {
   }
 
   @Override
-  public boolean isInPlace() {
-    return isInPlace;
+  public boolean isAtRecordedLocation() {
+    return isAtRecordedLocation;
   }
 
   @Override
-  public void recordPlace() {
-    isInPlace = true;
+  public void recordLocation() {
+    isAtRecordedLocation = true;
   }
 
   /** Kills the process during a commit, after {@code skipped} more successful commits. */

@@ -132,7 +132,7 @@ class WrongDataIT {
     kill(a);
     for (int start = 0; start < 2; start++) {
       Program clone = branch("A", portOfA, "clone");
-      clone.awaitErr("A was started from an old copy .*: B remembers a start of A that isn't .*");
+      clone.awaitErr("A was started from an old copy .*: B remembers an incarnation of A that .*");
       kill(clone);
     }
     a = branch("A", portOfA, "data/A");

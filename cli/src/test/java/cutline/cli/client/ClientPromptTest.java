@@ -23,7 +23,7 @@ class ClientPromptTest {
   /** An empty store, whose client must wait until all others have vouched for it. */
   private static final class NewStore implements Store {
     @Override
-    public boolean isInPlace() {
+    public boolean isAtRecordedLocation() {
       return false;
     }
 

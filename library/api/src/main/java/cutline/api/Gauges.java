@@ -19,7 +19,4 @@ final class Gauges {
    * When the earliest timer is due, in nanoseconds since 1970; {@link Timed#NEVER} if none is set.
    */
   volatile long earliestTimer = NEVER;
-
-  /** Whether the peers have vouched for the node's store. */
-  volatile boolean isCurrent;
 }

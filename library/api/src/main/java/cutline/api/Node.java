@@ -84,7 +84,6 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   final Set<String> others;
   final Gauges gauges = new Gauges();
 
-  /** See {@link Engine#awaitRival} for {@code hasRival}. */
   Node(
       NodeConfig config,
       A application,
@@ -93,8 +92,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
       Watchdog watchdog,
       Network network,
       Transport transport,
-      Endpoint endpoint,
-      boolean hasRival)
+      Endpoint endpoint)
       throws Store.StoreException {
     this.name = config.name();
     this.application = application;
@@ -114,12 +112,6 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
             transport,
             new Listener(),
             ticker.nanos());
-    if (hasRival) {
-      engine.awaitRival();
-    }
-    gauges.isCurrent = others.isEmpty() && !hasRival;
-    store.checkOwner(); // Claims the state, now that it has been loaded.
-    engine.convertStore();
     requests = new Requests<>(engine);
     snapshotActions = new SnapshotActions<>(engine, watchdog, requests);
     snapshots = new Snapshots<>(snapshotActions, codec, others, () -> UUID.randomUUID().toString());
@@ -301,7 +293,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
         && !engine.isHalted()
         && !watchdog.isHung()
         && store.waitReason() == null
-        && gauges.isCurrent;
+        && engine.isVerified();
   }
 
   /**
@@ -334,7 +326,10 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     end(reason, /* isFailure= */ false, /* freesResources= */ true);
   }
 
-  /** Ends a node that can't continue. A successor needs its port and its lock at once. */
+  /**
+   * Ends a node that can't continue. With a database, a standby may be waiting, so the node frees
+   * its port and its lock at once. With a directory, it keeps both until {@link #close}.
+   */
   private void stop(String reason) {
     LOG.log(Level.ERROR, reason);
     end(reason, /* isFailure= */ true, /* freesResources= */ store.isRemote());
@@ -373,9 +368,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     }
 
     @Override
-    public void measuredSelf(long earliest, boolean mayConfirm) {
+    public void measuredTimers(long earliest) {
       gauges.earliestTimer = earliest;
-      gauges.isCurrent = mayConfirm;
     }
 
     @Override

@@ -4,6 +4,7 @@ import cutline.api.internal.Origin;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.network.Network;
 import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.Watchdog;
@@ -54,7 +55,7 @@ record NodeStart<S, M, A extends Application<S, M>>(
 
   private Node<S, M, A> start(Network network, Store store, Watchdog watchdog)
       throws IOException, Store.StoreException {
-    List<InetSocketAddress> rivals = findRivals(network, store);
+    List<InetSocketAddress> duplicates = findDuplicates(network, store);
     Endpoint endpoint = Endpoint.forPeers();
     network.listen(
         address,
@@ -70,29 +71,22 @@ record NodeStart<S, M, A extends Application<S, M>>(
     if (snapshot != null) {
       Origin.applyOnce(snapshot, codec, system, name, names, store);
     }
-    NodeConfig config = NodeConfig.of(system, name, topology).growing();
+    NodeConfig config =
+        NodeConfig.of(system, name, topology)
+            .forLibrary(duplicates.isEmpty() ? Probes.PEERS : Probes.PEERS_AND_DUPLICATE);
     Map<String, List<InetSocketAddress>> others = new TreeMap<>(peers);
-    others.put(name, rivals);
+    others.put(name, duplicates);
     PeerAddresses transport = new PeerAddresses(network, others, PeerAddresses::resolve);
-    return new Node<>(
-        config,
-        application,
-        codec,
-        store,
-        watchdog,
-        network,
-        transport,
-        endpoint,
-        !rivals.isEmpty());
+    return new Node<>(config, application, codec, store, watchdog, network, transport, endpoint);
   }
 
   /**
    * Returns the node's addresses at which another process is running, if the store is new or has
    * moved. The peers alone aren't enough: if all their standby nodes have the same wrong schema,
-   * those vouch for each other. A rival that has owned this same store soon stops by itself.
+   * those vouch for each other. A duplicate that has owned this same store soon stops by itself.
    */
-  private List<InetSocketAddress> findRivals(Network network, Store store) {
-    if (store.isInPlace()) {
+  private List<InetSocketAddress> findDuplicates(Network network, Store store) {
+    if (store.isAtRecordedLocation()) {
       return List.of();
     }
     List<InetSocketAddress> own =
@@ -101,14 +95,14 @@ record NodeStart<S, M, A extends Application<S, M>>(
             .flatMap(List::stream)
             .toList();
     // With several addresses, the other process may be on another machine, and leave the port free.
-    List<InetSocketAddress> rivals =
+    List<InetSocketAddress> duplicates =
         own.size() < 2 ? List.of() : PeerAddresses.listening(network, name, own);
-    for (InetSocketAddress rival : rivals) {
+    for (InetSocketAddress duplicate : duplicates) {
       Node.LOG.log(
           Level.WARNING,
           "this process has a new or moved store, but %s is already running at %s:%d. Unless that process stops soon, check the database and the schema"
-              .formatted(name, rival.getHostString(), rival.getPort()));
+              .formatted(name, duplicate.getHostString(), duplicate.getPort()));
     }
-    return rivals;
+    return duplicates;
   }
 }

@@ -22,7 +22,7 @@ final class PeerAddresses implements Transport {
   /** A name's addresses can keep changing, so the oldest winners are forgotten. */
   private static final int MAX_WINNERS = 32;
 
-  private record Turn(String peer, boolean isQuestion) {}
+  private record Turn(String peer, boolean isProbe) {}
 
   private final Network network;
   private final Function<InetSocketAddress, List<InetSocketAddress>> resolver;
@@ -109,7 +109,7 @@ final class PeerAddresses implements Transport {
   @Override
   public void dial(String peer, Dialer dialer) {
     List<InetSocketAddress> names = addresses.getOrDefault(peer, List.of());
-    Turn turn = new Turn(peer, dialer.isQuestion());
+    Turn turn = new Turn(peer, dialer.isProbe());
     List<InetSocketAddress> earlier = winners.getOrDefault(turn, List.of());
     AddressRace race =
         new AddressRace(

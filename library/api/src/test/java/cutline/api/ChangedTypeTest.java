@@ -8,6 +8,7 @@ import cutline.api.internal.Adapters;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.listener.NodeListener;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.node.Engine;
@@ -150,14 +151,14 @@ class ChangedTypeTest {
     try {
       engine =
           new Engine<>(
-              NodeConfig.of("system", "A", Topology.complete(List.of("A", "B"), ChannelOrder.FIFO)),
+              NodeConfig.of("system", "A", Topology.complete(List.of("A", "B"), ChannelOrder.FIFO))
+                  .with(Probes.SKIPPED),
               Adapters.toRuntime(recorder, InstantSource.system()),
               Adapters.toRuntime(codec),
               store,
               (_, _) -> {},
               new NodeListener<>() {},
               0);
-      engine.assumeVouchedFor();
     } catch (Store.StoreException e) {
       assertThat(role).as(e.getMessage()).isEqualTo(Role.STATE);
       return Optional.empty();

@@ -61,8 +61,7 @@ class FullDiskTest {
             new Watchdog("A", disk, Duration.ofSeconds(30), Node.LOG),
             new TcpNetwork(1, ConnectionLimits.DEFAULT, null),
             (_, _) -> {},
-            Endpoint.forPeers(),
-            false)) {
+            Endpoint.forPeers())) {
       node.run((counter, _) -> counter.add(1)).join();
       disk.isFull = true;
       try {

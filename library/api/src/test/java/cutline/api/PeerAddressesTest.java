@@ -87,14 +87,14 @@ class PeerAddressesTest {
     return dial(false).join();
   }
 
-  private CompletableFuture<String> dial(boolean isQuestion) {
+  private CompletableFuture<String> dial(boolean isProbe) {
     CompletableFuture<String> reached = new CompletableFuture<>();
     transport.dial(
         "B",
         new Transport.Dialer() {
           @Override
-          public boolean isQuestion() {
-            return isQuestion;
+          public boolean isProbe() {
+            return isProbe;
           }
 
           @Override

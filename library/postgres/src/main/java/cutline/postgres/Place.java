@@ -31,7 +31,7 @@ record Place(String table, String timeline, boolean hasData, List<String> record
   }
 
   /** Only a store from before there were places has data, but no record. */
-  boolean isInPlace() {
+  boolean isAtRecordedLocation() {
     if (recorded.size() < 4) {
       return recorded.isEmpty() && hasData;
     }

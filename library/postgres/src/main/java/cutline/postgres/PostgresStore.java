@@ -90,7 +90,7 @@ public final class PostgresStore implements Store {
       head = Head.of(database.execute(statements.register(), this::takeLockBack).getFirst());
       place = Place.of(database.execute(statements.readPlace(), this::recover).getFirst());
       place.requireNoLoss(statements);
-      isPlaced = place.isInPlace();
+      isPlaced = place.isAtRecordedLocation();
     } catch (SQLException e) {
       close();
       throw new StoreException(SqlErrors.withRemedy(e), e);
@@ -137,7 +137,8 @@ public final class PostgresStore implements Store {
     if (isOwner()) {
       // Only an owner knows that a failover has lost nothing, so it records the new server.
       isSynchronous =
-          isSynchronous(session.execute(statements.recordPlace(stored, isPlaced), ANSWER_TIMEOUT));
+          isSynchronous(
+              session.execute(statements.recordLocation(stored, isPlaced), ANSWER_TIMEOUT));
     }
   }
 
@@ -189,20 +190,20 @@ public final class PostgresStore implements Store {
   /** A server can gain or lose its synchronous standby without ending any session. */
   private void keepRecordCurrent(boolean isSynchronousNow) throws StoreException {
     if (isSynchronousNow != isSynchronous) {
-      isSynchronous = write(statements.recordPlace(head, isPlaced));
+      isSynchronous = write(statements.recordLocation(head, isPlaced));
     }
   }
 
   @Override
-  public boolean isInPlace() {
-    return place.isInPlace();
+  public boolean isAtRecordedLocation() {
+    return place.isAtRecordedLocation();
   }
 
   @Override
-  public synchronized void recordPlace() throws StoreException {
+  public synchronized void recordLocation() throws StoreException {
     commit(new Batch()); // Claims the state, if this process hasn't done so yet.
     isPlaced = true;
-    isSynchronous = write(statements.recordPlace(head, true));
+    isSynchronous = write(statements.recordLocation(head, true));
   }
 
   @Override

@@ -218,8 +218,8 @@ record Statements(String schema, String member, long self) {
   }
 
   /** The first commit includes the place, or else a new store could be taken for an old one. */
-  Sql claim(Head head, Batch batch, boolean isInPlace) {
-    return begin(head, batch).then(putPlace(isInPlace)).then(Sql.of("COMMIT"));
+  Sql claim(Head head, Batch batch, boolean isAtRecordedLocation) {
+    return begin(head, batch).then(putPlace(isAtRecordedLocation)).then(Sql.of("COMMIT"));
   }
 
   private Sql begin(Head head, Batch batch) {
@@ -312,11 +312,11 @@ record Statements(String schema, String member, long self) {
   }
 
   /** Like {@link #checkOwner}, this is no commit. The owner repeats it on every new session. */
-  Sql recordPlace(Head head, boolean isInPlace) {
-    return checkOwner(head).then(putPlace(isInPlace));
+  Sql recordLocation(Head head, boolean isAtRecordedLocation) {
+    return checkOwner(head).then(putPlace(isAtRecordedLocation));
   }
 
-  private Sql putPlace(boolean isInPlace) {
+  private Sql putPlace(boolean isAtRecordedLocation) {
     return sql(
         """
         INSERT INTO {schema}.cutline_entry SELECT name, %s, convert_to(concat_ws(' ', %s, %s, %s), 'UTF8')
@@ -324,7 +324,10 @@ record Statements(String schema, String member, long self) {
         ON CONFLICT (member, key) DO UPDATE SET value = excluded.value\
         """
             .formatted(
-                PLACE, HERE, IS_SYNCHRONOUS, isInPlace ? "pg_current_xact_id()::xid" : "'-'"),
+                PLACE,
+                HERE,
+                IS_SYNCHRONOUS,
+                isAtRecordedLocation ? "pg_current_xact_id()::xid" : "'-'"),
         member);
   }
 

@@ -167,12 +167,12 @@ class FailoverIT {
   private boolean isInPlaceAfterRestart() throws Exception {
     store.close();
     store = PostgresStore.open(source, OF_SESSION, "A", _ -> {});
-    return store.isInPlace();
+    return store.isAtRecordedLocation();
   }
 
   @Test
   void afterAnAsynchronousFailoverAStoppedMemberNeedsAnOperator() throws Exception {
-    store.recordPlace();
+    store.recordLocation();
     follow(primary, store.howToTrust());
     store.close();
     failOver();
@@ -189,7 +189,7 @@ class FailoverIT {
   @ValueSource(booleans = {false, true})
   void anIdleMemberThatLostNothingCanRestart(boolean wasInPlace) throws Exception {
     if (wasInPlace) {
-      store.recordPlace();
+      store.recordLocation();
     }
     failOver();
     store.checkOwner();
@@ -207,7 +207,7 @@ class FailoverIT {
 
   @Test
   void afterASynchronousFailoverAStoppedMemberNeedsOnlyItsPeers() throws Exception {
-    store.recordPlace();
+    store.recordLocation();
     reloadSynchronousStandbys("*");
     store.commit(put("a"));
     store.close();

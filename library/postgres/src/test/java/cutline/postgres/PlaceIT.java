@@ -59,7 +59,7 @@ class PlaceIT {
   void create() throws Exception {
     sql(server, "DROP SCHEMA IF EXISTS live, old CASCADE; CREATE SCHEMA live AUTHORIZATION app");
     try (Store store = open()) {
-      assertThat(store.isInPlace()).isFalse();
+      assertThat(store.isAtRecordedLocation()).isFalse();
       store.commit(put("a"));
     }
   }
@@ -72,16 +72,16 @@ class PlaceIT {
     return new PostgresStore(source, LIVE, "A", null, reports::add, () -> {});
   }
 
-  private boolean isInPlace() throws Exception {
+  private boolean isAtRecordedLocation() throws Exception {
     try (Store store = open()) {
       assertThat(Contents.of(store, "")).containsOnlyKeys("a");
-      return store.isInPlace();
+      return store.isAtRecordedLocation();
     }
   }
 
-  private void recordPlace() throws Exception {
+  private void recordLocation() throws Exception {
     try (Store store = open()) {
-      store.recordPlace();
+      store.recordLocation();
     }
   }
 
@@ -93,51 +93,51 @@ class PlaceIT {
 
   @Test
   void aNewStoreIsInItsPlaceOnlyOnceThatIsRecorded() throws Exception {
-    assertThat(isInPlace()).isFalse();
-    recordPlace();
-    assertThat(isInPlace()).isTrue();
+    assertThat(isAtRecordedLocation()).isFalse();
+    recordLocation();
+    assertThat(isAtRecordedLocation()).isTrue();
     assertThat(reports).isEmpty();
   }
 
   @Test
   void maintenanceAndACrashOfTheServerKeepThePlace() throws Exception {
-    recordPlace();
+    recordLocation();
     sql(server, "VACUUM (FULL, FREEZE) live.cutline_entry, live.cutline_member");
     server.kill();
     server.start();
-    assertThat(isInPlace()).isTrue();
+    assertThat(isAtRecordedLocation()).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {RELOAD_ROWS, RELOAD_TABLES})
   void aReloadedStoreIsNotInItsPlace(String reload) throws Exception {
-    recordPlace();
+    recordLocation();
     sql(server, reload);
-    assertThat(isInPlace()).isFalse();
-    assertThat(isInPlace()).isFalse();
-    recordPlace();
-    assertThat(isInPlace()).isTrue();
+    assertThat(isAtRecordedLocation()).isFalse();
+    assertThat(isAtRecordedLocation()).isFalse();
+    recordLocation();
+    assertThat(isAtRecordedLocation()).isTrue();
   }
 
   @Test
   void aCopyOfTheDatabaseIsNotInItsPlace() throws Exception {
-    recordPlace();
+    recordLocation();
     server.execute("CREATE DATABASE copy TEMPLATE bank OWNER app");
     source.setDatabaseName("copy");
-    assertThat(isInPlace()).isFalse();
+    assertThat(isAtRecordedLocation()).isFalse();
   }
 
   @Test
   void aStoreWithoutARecordGetsItsPlaceWithTheClaim() throws Exception {
     sql(server, "DELETE FROM live.cutline_entry WHERE key <> 'a'");
     try (Store store = openWithoutClaim()) {
-      assertThat(store.isInPlace()).isTrue();
+      assertThat(store.isAtRecordedLocation()).isTrue();
       assertThat(sql(server, "SELECT count(*) FROM live.cutline_entry")).isEqualTo("1");
     }
-    assertThat(isInPlace()).isTrue();
-    assertThat(isInPlace()).isTrue();
+    assertThat(isAtRecordedLocation()).isTrue();
+    assertThat(isAtRecordedLocation()).isTrue();
     sql(server, RELOAD_TABLES);
-    assertThat(isInPlace()).isFalse();
+    assertThat(isAtRecordedLocation()).isFalse();
   }
 
   @Test
@@ -145,30 +145,30 @@ class PlaceIT {
     PostgresStore.open(source, LIVE, "B", reports::add).close();
     trust();
     openWithoutClaim().close();
-    assertThat(isInPlace()).isTrue();
-    assertThat(isInPlace()).isTrue();
+    assertThat(isAtRecordedLocation()).isTrue();
+    assertThat(isAtRecordedLocation()).isTrue();
     assertThat(reports).singleElement().asString().contains("is trusted");
     sql(server, RELOAD_ROWS);
-    assertThat(isInPlace()).isFalse();
+    assertThat(isAtRecordedLocation()).isFalse();
   }
 
   @Test
   void trustIsNotCopied() throws Exception {
     trust();
     sql(server, RELOAD_TABLES);
-    assertThat(isInPlace()).isFalse();
+    assertThat(isAtRecordedLocation()).isFalse();
   }
 
   @Test
   void aLossThatTheOwnerHasNoticedIsRefusedUntilAnOperatorAcceptsIt() throws Exception {
     for (int loss = 0; loss < 2; loss++) {
       try (Store store = open()) {
-        store.recordPlace();
+        store.recordLocation();
         sql(server, "UPDATE live.cutline_member SET commits = commits - 1");
         assertThatThrownBy(store::checkOwner).hasMessageContaining("has lost confirmed commits");
       }
       follow(server, refusal(source, LIVE, "A"));
-      assertThat(isInPlace()).isFalse();
+      assertThat(isAtRecordedLocation()).isFalse();
       assertThat(reports).hasSize(loss + 1).allMatch(line -> line.contains("accepted a loss"));
     }
   }

@@ -109,7 +109,7 @@ class SchemaIT {
       follow(server, store.howToTrust());
     }
     try (Store store = open(Schema.named(name), name)) {
-      assertThat(store.isInPlace()).isTrue();
+      assertThat(store.isAtRecordedLocation()).isTrue();
       assertThat(Contents.of(store, "")).containsOnlyKeys("a");
     }
     assertThat(sql(server, USED)).isEqualTo(name);

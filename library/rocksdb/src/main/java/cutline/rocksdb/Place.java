@@ -50,12 +50,13 @@ final class Place {
   }
 
   /** Returns what a store records if it is, or isn't, in its place. */
-  byte[] record(boolean isInPlace) {
-    return isInPlace ? here : new byte[0];
+  byte[] record(boolean isAtRecordedLocation) {
+    return isAtRecordedLocation ? here : new byte[0];
   }
 
   /** Only a store from before there were places has data, but no record. */
-  boolean isInPlace(byte @Nullable [] recorded, boolean hasData, Consumer<String> report) {
+  boolean isAtRecordedLocation(
+      byte @Nullable [] recorded, boolean hasData, Consumer<String> report) {
     if (isLossAccepted) {
       report.accept("the store has accepted a loss of commits, because of " + acceptLoss);
       return false;

@@ -41,7 +41,7 @@ public final class RocksDbStore implements Store {
 
   private @Nullable String stopped;
 
-  private boolean isInPlace;
+  private boolean isAtRecordedLocation;
   private boolean hasAcceptedLoss;
   private boolean closed;
   private int scans;
@@ -141,21 +141,22 @@ public final class RocksDbStore implements Store {
   private void findPlace(Consumer<String> report)
       throws IOException, RocksDBException, StoreException {
     byte[] recorded = database.get(PLACE);
-    isInPlace = place.isInPlace(recorded, database.getLatestSequenceNumber() > 0, report);
-    if (!Arrays.equals(recorded, place.record(isInPlace))) {
-      write(writes -> writes.put(PLACE, place.record(isInPlace)));
+    isAtRecordedLocation =
+        place.isAtRecordedLocation(recorded, database.getLatestSequenceNumber() > 0, report);
+    if (!Arrays.equals(recorded, place.record(isAtRecordedLocation))) {
+      write(writes -> writes.put(PLACE, place.record(isAtRecordedLocation)));
     }
     hasAcceptedLoss = place.isLossAccepted();
     place.deleteOperatorFiles();
   }
 
   @Override
-  public boolean isInPlace() {
-    return isInPlace;
+  public boolean isAtRecordedLocation() {
+    return isAtRecordedLocation;
   }
 
   @Override
-  public synchronized void recordPlace() throws StoreException {
+  public synchronized void recordLocation() throws StoreException {
     requireUsable();
     write(writes -> writes.put(PLACE, place.record(true)));
   }
@@ -239,7 +240,7 @@ public final class RocksDbStore implements Store {
     closeDatabase();
     try {
       RocksDbStore next = recover(directory, place, report, unused -> {});
-      next.isInPlace = isInPlace;
+      next.isAtRecordedLocation = isAtRecordedLocation;
       next.hasAcceptedLoss = hasAcceptedLoss;
       return next;
     } catch (IOException | RocksDBException e) {

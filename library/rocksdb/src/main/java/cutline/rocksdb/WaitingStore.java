@@ -54,13 +54,13 @@ public final class WaitingStore implements Store {
   }
 
   @Override
-  public boolean isInPlace() {
-    return store.isInPlace();
+  public boolean isAtRecordedLocation() {
+    return store.isAtRecordedLocation();
   }
 
   @Override
-  public void recordPlace() throws StoreException {
-    write(RocksDbStore::recordPlace);
+  public void recordLocation() throws StoreException {
+    write(RocksDbStore::recordLocation);
   }
 
   @Override

@@ -80,7 +80,7 @@ class FaultyDiskTest {
       assertThat(String.join("\n", lines)).containsSubsequence("is full", "has room again");
       assertThat(store.waitReason()).isNull();
       FaultyDisk.fill(directory);
-      store.recordPlace();
+      store.recordLocation();
       assertThat(error(() -> Opening.quietly(directory))).as("still locked").isNotEmpty();
       store.stopWaiting();
       FaultyDisk.fill(directory);
@@ -88,7 +88,7 @@ class FaultyDiskTest {
     }
     assertThat(Opening.of(directory)).isEqualTo(new Opening(history.now(), List.of(), ""));
     try (WaitingStore store = new WaitingStore(directory, lines::add)) {
-      assertThat(store.isInPlace()).isTrue();
+      assertThat(store.isAtRecordedLocation()).isTrue();
     }
   }
 }

@@ -27,7 +27,7 @@ class PlaceTest {
   void create() throws Exception {
     directory = temp.resolve("A");
     try (RocksDbStore store = open()) {
-      assertThat(store.isInPlace()).isFalse();
+      assertThat(store.isAtRecordedLocation()).isFalse();
       history.commit(store, 1_000);
     }
   }
@@ -36,16 +36,16 @@ class PlaceTest {
     return RocksDbStore.open(directory, reports::add);
   }
 
-  private boolean isInPlace() throws Exception {
+  private boolean isAtRecordedLocation() throws Exception {
     try (RocksDbStore store = open()) {
       assertThat(Contents.of(store, "")).isEqualTo(history.now());
-      return store.isInPlace();
+      return store.isAtRecordedLocation();
     }
   }
 
-  private void recordPlace() throws Exception {
+  private void recordLocation() throws Exception {
     try (RocksDbStore store = open()) {
-      store.recordPlace();
+      store.recordLocation();
     }
   }
 
@@ -67,22 +67,22 @@ class PlaceTest {
 
   @Test
   void aNewStoreIsInItsPlaceOnlyOnceThatIsRecorded() throws Exception {
-    assertThat(isInPlace()).isFalse();
-    recordPlace();
-    assertThat(isInPlace()).isTrue();
+    assertThat(isAtRecordedLocation()).isFalse();
+    recordLocation();
+    assertThat(isAtRecordedLocation()).isTrue();
     assertThat(reports).isEmpty();
   }
 
   @Test
   void deletingEveryKeyKeepsThePlace() throws Exception {
     try (RocksDbStore store = open()) {
-      store.recordPlace();
+      store.recordLocation();
       Batch batch = new Batch();
       batch.deletePrefix("");
       store.commit(batch);
     }
     try (RocksDbStore store = open()) {
-      assertThat(store.isInPlace()).isTrue();
+      assertThat(store.isAtRecordedLocation()).isTrue();
     }
   }
 
@@ -90,9 +90,9 @@ class PlaceTest {
   @ParameterizedTest
   @ValueSource(strings = {"chmod 755 A", "cp -a A copy", "mv A away; mv away A"})
   void theOriginalKeepsItsPlace(String command) throws Exception {
-    recordPlace();
+    recordLocation();
     shell(command);
-    assertThat(isInPlace()).isTrue();
+    assertThat(isAtRecordedLocation()).isTrue();
   }
 
   /** The last command does what rsync does: it replaces only the files that have changed. */
@@ -105,20 +105,20 @@ class PlaceTest {
         "mv copy/*.log copy/CUTLINE.end A"
       })
   void aCopyIsNotInItsPlace(String command) throws Exception {
-    recordPlace();
+    recordLocation();
     shell("cp -a A copy; " + command);
-    assertThat(isInPlace()).isFalse();
-    assertThat(isInPlace()).isFalse();
-    recordPlace();
-    assertThat(isInPlace()).isTrue();
+    assertThat(isAtRecordedLocation()).isFalse();
+    assertThat(isAtRecordedLocation()).isFalse();
+    recordLocation();
+    assertThat(isAtRecordedLocation()).isTrue();
   }
 
   @Test
   void anOperatorCanTrustAStore() throws Exception {
     Path file = trust();
-    assertThat(isInPlace()).isTrue();
+    assertThat(isAtRecordedLocation()).isTrue();
     assertThat(file).doesNotExist();
-    assertThat(isInPlace()).isTrue();
+    assertThat(isAtRecordedLocation()).isTrue();
     assertThat(reports).singleElement().asString().contains("is trusted", file.toString());
   }
 
@@ -126,7 +126,7 @@ class PlaceTest {
   void trustIsNotCopied() throws Exception {
     trust();
     shell("cp -a A copy; rm -r A; mv copy A");
-    assertThat(isInPlace()).isFalse();
+    assertThat(isAtRecordedLocation()).isFalse();
   }
 
   @ParameterizedTest
@@ -139,7 +139,7 @@ class PlaceTest {
         "truncate -s -1 $log; printf '!' >>$log"
       })
   void aDamagedEndIsRefusedUntilAnOperatorAcceptsTheLoss(String damage) throws Exception {
-    recordPlace();
+    recordLocation();
     for (int loss = 0; loss < 2; loss++) {
       String variables;
       try (RocksDbStore store = open()) {
@@ -155,9 +155,9 @@ class PlaceTest {
       assertThat(Opening.error(directory)).isEqualTo(refusal);
 
       Path file = follow(refusal);
-      assertThat(isInPlace()).isFalse();
+      assertThat(isAtRecordedLocation()).isFalse();
       assertThat(reports.getLast()).contains("has accepted a loss", file.toString());
-      assertThat(isInPlace()).isFalse();
+      assertThat(isAtRecordedLocation()).isFalse();
     }
   }
 

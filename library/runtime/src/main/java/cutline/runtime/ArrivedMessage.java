@@ -42,8 +42,8 @@ public record ArrivedMessage<M>(
    * A message that has stopped the decoder has its own note, because it mustn't be decoded again.
    */
   @Override
-  public String noteKey() {
-    return StoreKey.MESSAGE_NOTE.key((message == null ? "undecoded " : "") + entry + " " + from);
+  public String poisonKey() {
+    return StoreKey.POISON_MESSAGE.key((message == null ? "undecoded " : "") + entry + " " + from);
   }
 
   @Override

@@ -16,8 +16,10 @@ import java.util.function.Supplier;
  * @param messageDelay returns how long to hold back the next message, in nanoseconds
  * @param largestDelay returns an upper limit for the delays of the next message and of all messages
  *     in flight
- * @param mayGrow whether a later start may add processes. That needs a FIFO channel from every
- *     process to every other
+ * @param isLibrary whether this is a node of the library, and not a member of a bank. Only a node
+ *     can add peers later, sends heartbeats, may be replaced by a standby, and runs code that we
+ *     don't know. It needs a FIFO channel from every process to every other
+ * @param probes whom the start-up check asks
  */
 public record NodeConfig(
     String system,
@@ -29,7 +31,21 @@ public record NodeConfig(
     Supplier<Duration> largestDelay,
     ChannelLimits channels,
     SnapshotLimits snapshots,
-    boolean mayGrow) {
+    boolean isLibrary,
+    Probes probes) {
+
+  /** Whom a process asks at its start whether its store is the newest. */
+  public enum Probes {
+    /** Its peers. */
+    PEERS,
+    /**
+     * Its peers, and its own other addresses, which the transport must be able to dial. The process
+     * connects to nobody while a duplicate answers there.
+     */
+    PEERS_AND_DUPLICATE,
+    /** It doesn't wait for anybody. This is for tests, whose stores are never lost or copied. */
+    SKIPPED
+  }
 
   /** This many snapshot ids fit into a frame beside the largest message. */
   private static final int MAX_CARRIED = 128;
@@ -53,7 +69,8 @@ public record NodeConfig(
         largestDelay,
         ChannelLimits.DEFAULT,
         SnapshotLimits.DEFAULT,
-        false);
+        false,
+        Probes.PEERS);
   }
 
   /** Returns a configuration with the default limits, secure random numbers, and no delays. */
@@ -67,8 +84,17 @@ public record NodeConfig(
         system, name, topology, random, Limits.DEFAULT, () -> 0, () -> Duration.ZERO);
   }
 
-  /** Returns this configuration for a system that may grow. */
-  public NodeConfig growing() {
+  /** Returns this configuration for a node of the library. */
+  public NodeConfig forLibrary(Probes probes) {
+    return with(true, probes);
+  }
+
+  /** Returns this configuration with other probes. */
+  public NodeConfig with(Probes probes) {
+    return with(isLibrary, probes);
+  }
+
+  private NodeConfig with(boolean isLibrary, Probes probes) {
     return new NodeConfig(
         system,
         name,
@@ -79,7 +105,8 @@ public record NodeConfig(
         largestDelay,
         channels,
         snapshots,
-        true);
+        isLibrary,
+        probes);
   }
 
   /**

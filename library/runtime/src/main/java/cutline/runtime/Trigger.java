@@ -7,7 +7,7 @@ package cutline.runtime;
 public interface Trigger {
 
   /** Returns the key of the note, which is the same in every process of a node. */
-  String noteKey();
+  String poisonKey();
 
   /** Names this for the log. It calls none of the application's code, and shows no content. */
   String description();

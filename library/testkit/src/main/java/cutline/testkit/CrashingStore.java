@@ -88,12 +88,12 @@ final class CrashingStore implements Store {
   }
 
   @Override
-  public boolean isInPlace() {
+  public boolean isAtRecordedLocation() {
     return !owner.hasNewStore;
   }
 
   @Override
-  public void recordPlace() {
+  public void recordLocation() {
     owner.hasNewStore = false;
   }
 

@@ -16,6 +16,7 @@ import cutline.core.Topology;
 import cutline.runtime.DueTime;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.listener.DecidedSnapshot;
 import cutline.runtime.listener.HaltCause;
 import cutline.runtime.listener.NodeListener;
@@ -85,9 +86,12 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
         Origin.applyOnce(
             world.origin, world.codec, SYSTEM, name, world.nodes.navigableKeySet(), store);
       }
+      // The kit never loses or copies a store, so only a joining node runs the start-up check.
+      // Otherwise, a test's call after a restart would have to wait for the network.
+      Probes probes = owner.hasNewStore ? Probes.PEERS : Probes.SKIPPED;
       engine =
           new Engine<>(
-              NodeConfig.of(SYSTEM, name, topology, ids::nextLong).growing(),
+              NodeConfig.of(SYSTEM, name, topology, ids::nextLong).forLibrary(probes),
               Adapters.toRuntime(tracer, world),
               Adapters.toRuntime(world.codec),
               store,
@@ -98,9 +102,6 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
       throw new UncheckedIOException(e.getMessage(), e);
     } catch (Store.StoreException e) {
       throw world.fail("%s can't start: %s".formatted(name, e.getMessage()), e);
-    }
-    if (!owner.hasNewStore) {
-      engine.assumeVouchedFor(); // Otherwise, a restart would have to deliver messages.
     }
     snapshots = new Snapshots<>(this::start, world.codec, peers, () -> "" + ids.nextLong());
     engine.onMail(this::wake);

@@ -24,13 +24,13 @@ class ForwardingStore implements Store {
   }
 
   @Override
-  public boolean isInPlace() {
-    return real.isInPlace();
+  public boolean isAtRecordedLocation() {
+    return real.isAtRecordedLocation();
   }
 
   @Override
-  public void recordPlace() throws StoreException {
-    real.recordPlace();
+  public void recordLocation() throws StoreException {
+    real.recordLocation();
   }
 
   @Override

@@ -106,7 +106,7 @@ final class PlantedBug implements BugInjector {
       case MOVED_STORE_SKIPS_PEERS ->
           new ForwardingStore(real) {
             @Override
-            public boolean isInPlace() {
+            public boolean isAtRecordedLocation() {
               return true;
             }
           };

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   private final BufferedStore store;
   private final EngineApplication<S, M> application;
   private final PeerSet peers;
-  private final SnapshotMachine<?> machine;
+  private final Supplier<SnapshotMachine<?>> machine;
   private final CommittedEventReporter<S, M> events;
   private final KeyedState keyed;
   private final CallGuard guard = new CallGuard();
@@ -74,12 +75,14 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   private long reported;
   private final Deque<Peer> sentTo = new ArrayDeque<>();
 
-  public ApplicationInvoker(
+  /** Gives the application its stored state, if there is one. */
+  ApplicationInvoker(
       NodeContext<S, M> context,
       PeerSet peers,
-      SnapshotMachine<?> machine,
+      Supplier<SnapshotMachine<?>> machine,
       CommittedEventReporter<S, M> events,
-      KeyedState keyed) {
+      KeyedState keyed)
+      throws Store.StoreException {
     this.context = context;
     this.store = context.store();
     this.application = context.application();
@@ -91,6 +94,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     for (int receiver : context.topology().outgoing(context.self())) {
       receivers.put(context.topology().name(receiver), peers.get(receiver));
     }
+    load();
   }
 
   /**
@@ -174,7 +178,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
    * Keeps the changes that the current call has made so far, even if the call fails later. Must be
    * called before a snapshot records the changes.
    */
-  public void settle() {
+  public void savepoint() {
     keep();
     mark();
   }
@@ -211,7 +215,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     while (!sentTo.isEmpty()) {
       Peer peer = sentTo.pop();
       peer.withdrawMessage();
-      machine.messageWithdrawn(peer.index());
+      machine.get().messageWithdrawn(peer.index());
     }
     events.undo(reported);
     context.afterCommit().undoTo(actions);
@@ -240,7 +244,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     return keyed.save() || isChanged;
   }
 
-  public void load() throws Store.StoreException {
+  private void load() throws Store.StoreException {
     List<byte[]> stored = new ArrayList<>();
     store.scan(StoreKey.STATE.key(), (key, value) -> stored.add(value));
     try {
@@ -274,7 +278,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
       peers.get(deliveringFrom).causedReplyTo(peer);
     }
     byte[] encoded = WireMessages.requireFit(context.codec().encodeMessage(message));
-    List<SnapshotId> carried = machine.messageSent(peer.index());
+    List<SnapshotId> carried = machine.get().messageSent(peer.index());
     long due = now + context.config().messageDelay().getAsLong();
     long number = peer.appendMessage(context.topology(), carried, encoded, due);
 

@@ -31,7 +31,6 @@ public final class CommittedEventReporter<S, M> {
   private final NodeContext<S, M> context;
   private final BufferedStore store;
   private final LocalProcess local;
-  private @Nullable Consumer<ProcessEvent<S, M>> watcher;
   private long count;
   private boolean changed = true;
   private long reportedEpoch;
@@ -95,16 +94,8 @@ public final class CommittedEventReporter<S, M> {
     count = earlier;
   }
 
-  public void observe(@Nullable Consumer<ProcessEvent<S, M>> by) {
-    watcher = by;
-  }
-
-  public void takeOver(CommittedEventReporter<S, M> before) {
-    watcher = before.watcher;
-  }
-
   boolean hasListeners() {
-    return watcher != null || context.observer() != null;
+    return context.watcher().get() != null || context.observer() != null;
   }
 
   public void reportStart() {
@@ -129,7 +120,7 @@ public final class CommittedEventReporter<S, M> {
       changed = true;
       context.afterCommit((Notice) () -> observer.event(number, event));
     }
-    Consumer<ProcessEvent<S, M>> watching = watcher;
+    Consumer<ProcessEvent<S, M>> watching = context.watcher().get();
     if (watching != null) {
       context.afterCommit((Notice) () -> watching.accept(event));
     }

@@ -6,7 +6,6 @@ import static cutline.runtime.time.Timed.NEVER;
 import cutline.runtime.channel.Link;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.process.NodeContext;
-import cutline.runtime.process.status.Status;
 import cutline.runtime.time.StepClock;
 
 /**
@@ -40,6 +39,6 @@ public final class Pause {
 
   /** Unlike deliveries, ticks and timers are new work, so they also need a running process. */
   long earliestTimer() {
-    return context.status().state() == Status.State.RUNNING ? endsAt : NEVER;
+    return context.status().isRunning() && context.status().restoring() == null ? endsAt : NEVER;
   }
 }

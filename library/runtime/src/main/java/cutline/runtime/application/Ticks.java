@@ -1,42 +1,35 @@
 package cutline.runtime.application;
 
+import static cutline.runtime.time.Timed.AT_ONCE;
+import static cutline.runtime.time.Timed.NEVER;
+
 import cutline.runtime.process.NodeContext;
-import cutline.runtime.time.Timed;
 import java.time.Duration;
 
 /** Calls {@link EngineApplication#tick} when the application has asked for it. */
-public final class Ticks<M> implements Timed {
+public final class Ticks<M> {
 
   private static final long RETRY_DELAY = Duration.ofSeconds(1).toNanos();
 
   private final NodeContext<?, M> context;
-  private final ApplicationInvoker<?, M> invoker;
-  private final Pause pause;
 
   /** The earliest time for the next tick, after one has thrown an exception. */
   private long retryAt = AT_ONCE;
 
-  public Ticks(NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, Pause pause) {
+  public Ticks(NodeContext<?, M> context) {
     this.context = context;
-    this.invoker = invoker;
-    this.pause = pause;
   }
 
-  public void takeOver(Ticks<M> earlier) {
-    retryAt = earlier.retryAt;
-  }
-
-  @Override
-  public long dueAt(long now) {
-    long earliest = Math.max(retryAt, pause.earliestTimer());
+  public long dueAt(Transactions<?, M> transactions) {
+    long earliest = Math.max(retryAt, transactions.pause().earliestTimer());
     return earliest == NEVER ? NEVER : Math.max(context.application().nextTick(), earliest);
   }
 
-  @Override
-  public void runDue(long now) {
-    if (dueAt(now) > now) {
+  public void runDue(Transactions<?, M> transactions, long now) {
+    if (dueAt(transactions) > now) {
       return;
     }
+    ApplicationInvoker<?, M> invoker = transactions.invoker();
     Exception failure = invoker.call(null, () -> context.application().tick(now, invoker));
     if (failure != null) {
       retryAt = now + RETRY_DELAY;

@@ -40,7 +40,7 @@ public final class TimerRunner<M> implements Timed {
   private final ApplicationInvoker<?, M> invoker;
   private final KeyedState keyed;
   private final TimerQueue queue;
-  private final Notes notes;
+  private final PoisonRecords poison;
   private final Pause pause;
 
   private boolean hasWaitedForCommit;
@@ -49,7 +49,7 @@ public final class TimerRunner<M> implements Timed {
   /** When the second ends in which {@link #failedRetries} are counted. */
   private long secondEnds = AT_ONCE;
 
-  public TimerRunner(
+  TimerRunner(
       NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, KeyedState keyed, Pause pause)
       throws Store.StoreException {
     this.pause = pause;
@@ -57,34 +57,35 @@ public final class TimerRunner<M> implements Timed {
     this.invoker = invoker;
     this.keyed = keyed;
     this.queue = keyed.timers();
-    this.notes = new Notes(context.store(), StoreKey.TIMER_NOTE);
-    notes.load();
-    for (String note : notes.keys()) {
-      Timer timer = keyed.timer(StoreKey.TIMER_NOTE.rest(note));
+    this.poison = new PoisonRecords(context.store(), StoreKey.POISON_TIMER);
+    for (String note : poison.keys()) {
+      Timer timer = keyed.timer(StoreKey.POISON_TIMER.rest(note));
       if (timer != null) {
         queue.block(timer);
         context.warn(
             new Warning(
                 Warning.Kind.BLOCKED,
                 "%s blocks %s, because %s. Fix the cause, and then retry it, or cancel it"
-                    .formatted(context.name(), timer.description(), notes.reason(timer))));
+                    .formatted(context.name(), timer.description(), poison.reason(timer))));
       }
     }
   }
 
   /** Deletes the notes of the timers that have been retried or canceled. */
-  public void deleteOldNotes() {
-    if (notes.keys().size() > queue.blocked().size()) {
-      List<String> old = new ArrayList<>(notes.keys());
-      queue.blocked().forEach(timer -> old.remove(timer.noteKey()));
-      old.forEach(notes::remove);
+  void deleteOldRecords() {
+    if (poison.keys().size() > queue.blocked().size()) {
+      List<String> old = new ArrayList<>(poison.keys());
+      queue.blocked().forEach(timer -> old.remove(timer.poisonKey()));
+      old.forEach(poison::remove);
     }
   }
 
   /** Returns the keys of the blocked timers, each with the reason. */
   public SortedMap<String, String> blocked() {
     SortedMap<String, String> reasons = new TreeMap<>();
-    queue.blocked().forEach(timer -> reasons.put(timer.key(), String.valueOf(notes.reason(timer))));
+    queue
+        .blocked()
+        .forEach(timer -> reasons.put(timer.key(), String.valueOf(poison.reason(timer))));
     return reasons;
   }
 

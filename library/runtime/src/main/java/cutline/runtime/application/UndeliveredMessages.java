@@ -29,7 +29,6 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * undelivered messages as in flight, so none is lost.
  *
  * <p>Each start tries a blocked message again, unless an earlier process has left a {@linkplain
- * Notes note} about it.
+ * PoisonRecords note} about it.
  */
 public final class UndeliveredMessages<M> {
 
@@ -64,25 +63,27 @@ public final class UndeliveredMessages<M> {
   /** For each blocked channel, why the first message in its queue is blocked. */
   private final Map<String, String> blocked = new TreeMap<>();
 
-  private final Notes notes;
+  private final PoisonRecords poison;
 
   private long lastPlace;
 
-  public UndeliveredMessages(
+  UndeliveredMessages(
       NodeContext<?, M> context,
       ApplicationInvoker<?, M> invoker,
-      CommittedEventReporter<?, M> events) {
+      CommittedEventReporter<?, M> events)
+      throws Store.StoreException {
     this.invoker = invoker;
     this.events = events;
     this.context = context;
     this.store = context.store();
-    this.notes = new Notes(store, StoreKey.MESSAGE_NOTE);
+    this.poison = new PoisonRecords(store, StoreKey.POISON_MESSAGE);
+    load();
   }
 
   /** Delivers a message, unless it must wait for earlier ones. Returns whether it was delivered. */
   public boolean offer(ArrivedMessage<M> arrival) {
     String from = arrival.from();
-    if (!queues.containsKey(from) && notes.reason(arrival) == null) {
+    if (!queues.containsKey(from) && poison.reason(arrival) == null) {
       Exception failure = invoker.deliver(arrival);
       if (failure == null) {
         return true;
@@ -96,8 +97,8 @@ public final class UndeliveredMessages<M> {
     return false;
   }
 
-  private boolean blockIfNoted(ArrivedMessage<M> arrival) {
-    String reason = notes.reason(arrival);
+  private boolean blockIfPoison(ArrivedMessage<M> arrival) {
+    String reason = poison.reason(arrival);
     if (reason != null) {
       blocked.put(arrival.from(), reason);
       context.warn(
@@ -136,7 +137,7 @@ public final class UndeliveredMessages<M> {
     String from =
         queues.keySet().stream().filter(each -> !isBlocked(each)).findFirst().orElseThrow();
     queues.putLast(from, queue(from)); // Channels take turns.
-    Exception failure = blockIfNoted(queue(from).element().arrival()) ? null : deliverFirst(from);
+    Exception failure = blockIfPoison(queue(from).element().arrival()) ? null : deliverFirst(from);
     if (failure != null) {
       block(from, failure);
     }
@@ -194,8 +195,7 @@ public final class UndeliveredMessages<M> {
     store.put(key(place), SavedInFlight.newBuilder().addMessages(saved).build());
   }
 
-  public void load() throws Store.StoreException {
-    notes.load();
+  private void load() throws Store.StoreException {
     store.scan(
         StoreKey.REPLAY.key(),
         SavedInFlight.parser(),
@@ -234,20 +234,21 @@ public final class UndeliveredMessages<M> {
   }
 
   /**
-   * Tries again to deliver all messages, after a start or a restore. Those that must wait are left
-   * to {@link #deliverNext}.
+   * Tries again to deliver all messages, after a start or a restore.
    *
-   * <p>In an observed process, none waits, because the state in {@code ProcessEvent.Resumed} must
-   * include them. Only the bank is observed, and its deliveries send nothing, so they do no harm
-   * even on an outdated store.
+   * <p>A user's handler may have effects outside the process, so in the library, messages wait for
+   * the start-up check, and for later steps if this one is out of time. {@link #deliverNext} then
+   * delivers them. The bank delivers them all at once, because its event {@code Resumed} reports
+   * the balance with them. That is safe even on a stale store: a transfer only changes the balance.
    */
-  public void replay(BooleanSupplier mustWait) {
+  public void replay() {
     if (!loaded.isEmpty()) {
       store.deletePrefix(StoreKey.REPLAY.key());
     }
     for (ArrivedMessage<M> arrival : loaded) {
       ArrivedMessage<M> decoded = decoded(arrival);
-      if (!events.hasListeners() && mustWait.getAsBoolean()) {
+      if (context.config().isLibrary()
+          && (!context.status().mayConnect() || context.step().clock().isPastTarget())) {
         enqueue(decoded);
       } else if (offer(decoded)) {
         reportReceipt(decoded);
@@ -282,7 +283,7 @@ public final class UndeliveredMessages<M> {
   private void removeFirst(String from) {
     Held<M> first = queue(from).remove();
     store.delete(key(first.place()));
-    notes.remove(first.arrival().noteKey());
+    poison.remove(first.arrival().poisonKey());
     blocked.remove(from);
     if (queue(from).isEmpty()) {
       queues.remove(from);
@@ -316,7 +317,7 @@ public final class UndeliveredMessages<M> {
       List<SnapshotId> inFlight) {
     ArrivedMessage<M> raw =
         new ArrivedMessage<>(from, entry, carried, bytes, null, new ArrayList<>(inFlight));
-    if (notes.reason(raw) != null) {
+    if (poison.reason(raw) != null) {
       return raw;
     }
     context.progress().begin(raw);

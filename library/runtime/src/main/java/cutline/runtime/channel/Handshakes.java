@@ -2,12 +2,11 @@ package cutline.runtime.channel;
 
 import static cutline.runtime.Invariant.check;
 
-import cutline.runtime.network.DialFailure;
-import cutline.runtime.network.Transport;
 import cutline.runtime.process.Incarnation;
+import cutline.runtime.process.IncarnationHistory;
 import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
-import cutline.runtime.process.Starts;
+import cutline.runtime.store.Store;
 import cutline.runtime.time.Timed;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
@@ -33,11 +32,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Invariant:</b> entries flow only on a connection whose hellos both passed {@link
  * Hellos#judge}. So each process was the peer that the other expected, in the same system and
- * epoch, and neither had forgotten an entry or a {@linkplain Starts start} that the other knew of.
+ * epoch, and neither had forgotten an entry or an {@linkplain IncarnationHistory incarnation} that
+ * the other knew of.
  *
  * <p>A peer that has completed a handshake refuses every other store under that name. If an old
  * copy got that far with one peer, it would lock the newest store out. So a process neither dials
- * nor answers until its {@link Standing} allows it.
+ * nor answers until its {@link StartupCheck} allows it.
  *
  * <p>A crash leaves this behind:
  *
@@ -53,37 +53,33 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code docs/internals/protocol.md#between-two-branches} has the rules on the wire.
  */
-public final class Handshakes implements Opening, Timed {
+public final class Handshakes implements Timed {
 
   private final NodeContext<?, ?> context;
   private final LocalProcess local;
   private final PeerSet peers;
-  private final Starts starts;
-  private final Trust trust;
-  private final Hellos hellos;
+  private final Links links;
+  private final StartupCheck check;
   private final Hellos.Restores restores;
-  private final Transport transport;
-  private final Mailbox mailbox;
+  private final IncarnationHistory history;
+  private final Hellos hellos;
 
   public Handshakes(
       NodeContext<?, ?> context,
       LocalProcess local,
       PeerSet peers,
-      Starts starts,
-      Trust trust,
-      Hellos hellos,
-      Hellos.Restores restores,
-      Transport transport,
-      Mailbox mailbox) {
-    this.transport = transport;
-    this.mailbox = mailbox;
+      Links links,
+      StartupCheck check,
+      Hellos.Restores restores)
+      throws Store.StoreException {
     this.context = context;
     this.local = local;
     this.peers = peers;
-    this.starts = starts;
-    this.trust = trust;
-    this.hellos = hellos;
+    this.links = links;
+    this.check = check;
     this.restores = restores;
+    history = new IncarnationHistory(context, local);
+    hellos = new Hellos(context, local, peers, history, check, restores);
   }
 
   /** Returns when there is a connection to make, or a hello to give up on. */
@@ -97,14 +93,15 @@ public final class Handshakes implements Opening, Timed {
   }
 
   private long dialAt(Peer peer) {
-    return trust.standing().mayConnect() && !mustWait(peer) ? peer.link().dialAt() : NEVER;
+    return context.status().mayConnect() && !mustWait(peer) ? peer.link().dialAt() : NEVER;
   }
 
   /**
-   * A restore that began without a newcomer would reset this end of their channels, but not its.
+   * We don't connect to a joining node during a restore. It takes no part in that restore, so we
+   * would reset our sequence numbers while it kept its own.
    */
   private boolean mustWait(Peer peer) {
-    return peer.isNewcomer() && context.status().restoring() != null;
+    return peer.isJoining() && context.status().restoring() != null;
   }
 
   /** Gives up on overdue handshakes, and dials the peers for which that is due. */
@@ -114,20 +111,40 @@ public final class Handshakes implements Opening, Timed {
       peer.link().giveUpIfOverdue(now);
       if (dialAt(peer) <= now) {
         peer.link().dialing();
-        transport.dial(peer.name(), Session.dialer(mailbox, peer.name(), false, false));
+        links.dial(peer.name(), /* isProbe= */ false, /* isPatient= */ false);
       }
     }
   }
 
-  /** Reviews this process's standing, and continues the handshakes that were waiting for it. */
-  public void settle(long now) {
-    trust.review(now);
+  /** Handles the start or the end of a connection. */
+  public void handle(Mail.ConnectionEvent event, long now) {
+    switch (event) {
+      case Mail.ConnectionEvent probe when probe.isProbe() ->
+          check.handle(probe, peers, hellos, now);
+      case Mail.Connected(Session session, String name) -> {
+        links.to(name).connected(session, now);
+        hellos.send(session, hellos.to(name));
+      }
+      case Mail.DialFailed failed -> {
+        links.to(failed.peer()).dialFailed(now);
+        hellos.reportUnreachable(peers.get(failed.peer()), failed.failure());
+      }
+      case Mail.Greeted(Session session, Hello hello) -> greeted(session, hello, now);
+      case Mail.Refused(Session session, Refusal refusal) -> refused(session, refusal, now);
+      case Mail.Closed(Session session) -> closed(session, now);
+    }
+    advance(now);
+  }
+
+  /** Reviews the start-up check, and continues the handshakes that were waiting for it. */
+  public void advance(long now) {
+    check.review(peers);
     for (Peer peer : peers) {
       Link.Offer offer = peer.link().offer();
-      if (offer == null || peer.link().isAnswered() || !trust.standing().mayConnect()) {
+      if (offer == null || peer.link().isAnswered() || !context.status().mayConnect()) {
         continue;
       }
-      starts.meet(peer.name());
+      history.meet(peer.name());
       if (offer.session().dialed() != null) {
         establish(peer, offer, now);
         peer.acknowledgeBy(now);
@@ -140,7 +157,7 @@ public final class Handshakes implements Opening, Timed {
 
   /**
    * Completes the handshake on this connection and returns the peer; {@code null} if one side
-   * hasn't said hello yet, or this process's state is outdated.
+   * hasn't said hello yet, or this process's store is stale.
    */
   public @Nullable Peer agreed(Session session, long now) {
     Peer peer = offering(session);
@@ -148,7 +165,7 @@ public final class Handshakes implements Opening, Timed {
     if (peer == null || offer == null || !peer.link().isAnswered()) {
       return null;
     }
-    if (peers.outdatedReason() != null) {
+    if (peers.staleReport() != null) {
       session.close(); // Another peer has shown this after the hello was answered.
       return null;
     }
@@ -157,7 +174,7 @@ public final class Handshakes implements Opening, Timed {
   }
 
   private void establish(Peer peer, Link.Offer offer, long now) {
-    check(peers.outdatedReason() == null, "an outdated process completes no handshake");
+    check(peers.staleReport() == null, "a stale process completes no handshake");
     if (!peer.isConnected()) {
       context.afterCommit(() -> context.listener().connected(peer.name()));
     }
@@ -167,25 +184,11 @@ public final class Handshakes implements Opening, Timed {
     peer.resumeWith(
         new Incarnation(offer.hello().getIncarnation(), offer.hello().getNonce()), offer.heard());
     restores.connected(peer, offer.hello());
-    trust.witness(peer.name()).connected();
-    trust.review(now);
+    check.connected(peer);
+    check.review(peers);
   }
 
-  @Override
-  public void connected(Session session, String name, long now) {
-    peers.get(name).link().connected(session, now);
-    hellos.send(session, hellos.to(name));
-  }
-
-  @Override
-  public void dialFailed(String name, DialFailure failure, long now) {
-    Peer peer = peers.get(name);
-    peer.link().dialFailed(now);
-    hellos.reportUnreachable(peer, failure);
-  }
-
-  @Override
-  public void greeted(Session session, Hello hello, long now) {
+  private void greeted(Session session, Hello hello, long now) {
     hellos.acceptInvitation(hello);
     if (session.dialed() != null && !awaitsHello(session)) {
       // The connection was made in an earlier epoch, or the peer has taken too long to say hello.
@@ -215,36 +218,34 @@ public final class Handshakes implements Opening, Timed {
       }
       case HelloVerdict.Refused(Refusal.Code code, String reason) ->
           hellos.refuseAndWarn(session, hello, Hellos.refusal(code, reason));
-      case HelloVerdict.Outdated(String reason) -> {
-        trust.objected(peer, reason, now);
-        hellos.refuse(session, Hellos.refusal(Refusal.Code.LOG_MISMATCH, reason));
+      case HelloVerdict.Stale(Peer.StaleReport report) -> {
+        check.stale(peer, report, peers, now);
+        hellos.refuse(session, Hellos.refusal(Refusal.Code.LOG_MISMATCH, report.reason()));
       }
       case HelloVerdict.Welcome unused when mustWait(peer) ->
           hellos.refuse(
               session, Hellos.refusal(Refusal.Code.NOT_READY, "a restore is in progress"));
       case HelloVerdict.Welcome(SequenceSet heard) -> {
         peer.link().offer(new Link.Offer(session, hello, heard));
-        trust.vouched(peer, hello, now);
+        check.verified(peer, hello, now);
       }
     }
   }
 
-  @Override
-  public void refused(Session session, Refusal refusal, long now) {
+  private void refused(Session session, Refusal refusal, long now) {
     Peer peer = talkingOn(session);
     session.close();
     if (peer != null) {
-      trust.refused(peer, refusal, now);
+      check.refused(peer, refusal, peers, now);
     }
     hellos.reportRefusal(session, peer, refusal);
   }
 
   /** Handles the end of a connection, whether or not its handshake was complete. */
-  @Override
-  public void closed(Session session, long now) {
+  private void closed(Session session, long now) {
     for (Peer peer : peers) {
       if (peer.link().closed(session, peer.name().equals(session.dialed()), now)) {
-        trust.witness(peer.name()).disconnected(now);
+        check.disconnected(peer, now);
         context.afterCommit(() -> context.listener().disconnected(peer.name()));
       }
     }

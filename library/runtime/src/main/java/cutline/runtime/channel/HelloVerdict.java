@@ -2,6 +2,7 @@ package cutline.runtime.channel;
 
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.process.Incarnation;
+import cutline.runtime.saved.StaleCause;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
 
@@ -17,7 +18,12 @@ sealed interface HelloVerdict {
   record Refused(Refusal.Code code, String reason) implements HelloVerdict {}
 
   /** The peer has shown that this process's store isn't the newest. */
-  record Outdated(String reason) implements HelloVerdict {}
+  record Stale(Peer.StaleReport report) implements HelloVerdict {
+
+    static Stale lacksCommits(String reason) {
+      return new Stale(new Peer.StaleReport(StaleCause.MISSING_COMMITS, reason));
+    }
+  }
 
   /**
    * The peer's log matches this process's log. {@code heard} contains the numbers of the entries
@@ -46,15 +52,15 @@ sealed interface HelloVerdict {
     SequenceSet received = peer.received();
     boolean hasForgotten = outbox.hasAcknowledgedMoreThan(heard);
     if (heard.highest() > outbox.loaded()) {
-      return new Outdated(
+      return Stale.lacksCommits(
           "%s has received %s entries, but was sent only %d"
               .formatted(peer.name(), Long.toUnsignedString(heard.highest()), outbox.loaded()));
     } else if (hello.getAcknowledged() > received.highest()) {
-      return new Outdated(
+      return Stale.lacksCommits(
           "%2$d entries from %1$s were acknowledged, but only %3$d were received"
               .formatted(peer.name(), hello.getAcknowledged(), received.highest()));
     } else if (!hasForgotten && hello.getReceivedDigest() != outbox.digestOf(heard)) {
-      return new Outdated(
+      return Stale.lacksCommits(
           "%s has received entries that differ from those it was sent".formatted(peer.name()));
     } else if (hasForgotten) {
       return new Refused(

@@ -4,9 +4,10 @@ import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.listener.Warning;
 import cutline.runtime.network.DialFailure;
 import cutline.runtime.process.Incarnation;
+import cutline.runtime.process.IncarnationHistory;
 import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
-import cutline.runtime.process.Starts;
+import cutline.runtime.saved.StaleCause;
 import cutline.runtime.wire.CompleteSnapshot;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.KnownStart;
@@ -15,7 +16,7 @@ import cutline.runtime.wire.RefusalOrBuilder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes, checks and refuses hellos, for both {@link Handshakes} and {@link Questions}. */
+/** Writes, checks and refuses hellos, for both {@link Handshakes} and probes. */
 public final class Hellos {
 
   /** What hellos need from the restores, whose decisions spread with them. */
@@ -35,24 +36,24 @@ public final class Hellos {
   private final NodeContext<?, ?> context;
   private final LocalProcess local;
   private final PeerSet peers;
-  private final Starts starts;
-  private final Trust trust;
+  private final IncarnationHistory history;
+  private final StartupCheck check;
   private final Restores restores;
 
   private String lastRefused = "";
 
-  public Hellos(
+  Hellos(
       NodeContext<?, ?> context,
       LocalProcess local,
       PeerSet peers,
-      Starts starts,
-      Trust trust,
+      IncarnationHistory history,
+      StartupCheck check,
       Restores restores) {
     this.context = context;
     this.local = local;
     this.peers = peers;
-    this.starts = starts;
-    this.trust = trust;
+    this.history = history;
+    this.check = check;
     this.restores = restores;
   }
 
@@ -63,14 +64,14 @@ public final class Hellos {
             .setSystem(local.system())
             .setFrom(context.name())
             .setTo(name)
-            .setIncarnation(starts.current().counter())
-            .setNonce(starts.current().nonce())
+            .setIncarnation(history.current().counter())
+            .setNonce(history.current().nonce())
             .setEpoch(local.epoch())
             .setEpochAttempt(local.epochAttempt())
-            .setOutdated(peers.outdatedReason() != null)
-            .setClaimed(context.store().isRemote() && context.store().isInPlace())
-            .setBlank(local.isBlank())
-            .addAllProcesses(context.config().mayGrow() ? context.topology().names() : List.of())
+            .setOutdated(peers.staleReport() != null)
+            .setClaimed(context.store().isRemote() && context.store().isAtRecordedLocation())
+            .setBlank(local.isUninitialized())
+            .addAllProcesses(context.config().isLibrary() ? context.topology().names() : List.of())
             .addAllComplete(restores.completeSnapshots());
     Peer peer = peerNamed(name);
     if (peer == null) {
@@ -78,7 +79,7 @@ public final class Hellos {
     }
     Incarnation known = peer.incarnation();
     return hello
-        .setInvites(peer.isNewcomer())
+        .setInvites(peer.isJoining())
         .setReceived(peer.received().upTo())
         .setReceivedAbove(peer.received().above())
         .setReceivedDigest(peer.receivedDigest())
@@ -132,11 +133,11 @@ public final class Hellos {
       }
       return peer;
     }
-    if (peer != null && sender.isStray()) {
-      trust.sawStray(peer, now);
+    if (peer != null && sender.isOfOtherSystem()) {
+      check.sawOtherSystem(peer, now);
     }
     Refusal.Code code = sender.isUnlisted() ? Refusal.Code.NOT_A_PEER : Refusal.Code.WRONG_IDENTITY;
-    refuseAndWarn(session, hello, refusal(code, reason).setOtherSystem(sender.isStray()));
+    refuseAndWarn(session, hello, refusal(code, reason).setOtherSystem(sender.isOfOtherSystem()));
     return null;
   }
 
@@ -148,18 +149,24 @@ public final class Hellos {
         isSameEpoch && !restores.isDecided()
             ? HelloVerdict.on(hello, peer)
             : new HelloVerdict.OtherEpoch();
-    if (!(verdict instanceof HelloVerdict.Outdated)
-        && starts.lacks(peer.name(), hello.getKnown())) {
-      return new HelloVerdict.Outdated(Starts.objection(peer.name(), context.name()));
+    if (!(verdict instanceof HelloVerdict.Stale) && history.lacks(peer.name(), hello.getKnown())) {
+      String reason =
+          "%s remembers an incarnation of %s that this store lacks"
+              .formatted(peer.name(), context.name());
+      return new HelloVerdict.Stale(new Peer.StaleReport(StaleCause.MISSING_INCARNATION, reason));
     }
     restores.learn(hello);
-    boolean isProvisional = hello.getBlank() || local.isBlank();
+    boolean isProvisional = hello.getBlank() || local.isUninitialized();
     if (hello.getEpoch() > local.epoch() && !restores.isDecided() && !isProvisional) {
-      return new HelloVerdict.Outdated(
+      return HelloVerdict.Stale.lacksCommits(
           "%s is in epoch %d, but %s is in epoch %d"
               .formatted(peer.name(), hello.getEpoch(), context.name(), local.epoch()));
     }
     return verdict;
+  }
+
+  void learnOfRestore(Hello hello) {
+    restores.learn(hello);
   }
 
   static Refusal.Builder refusal(Refusal.Code code, String reason) {
@@ -190,7 +197,10 @@ public final class Hellos {
     }
   }
 
-  /** Warns that this process was refused, unless that is normal, or {@link Trust} reports it. */
+  /**
+   * Warns that this process was refused, unless that is normal, or the {@link StartupCheck} reports
+   * it.
+   */
   void reportRefusal(Session session, @Nullable Peer by, Refusal refusal) {
     String reason = Untrusted.line(refusal.getReason());
     boolean isNews =

@@ -49,7 +49,7 @@ record Introduction(
 
   /** Returns whether the sender is a process that this one may have yet to add. */
   boolean isUnlisted() {
-    return context.config().mayGrow()
+    return context.config().isLibrary()
         && context.topology().index(hello.getFrom()) < 0
         && isForThisProcess()
         && isSameSystem();
@@ -60,7 +60,7 @@ record Introduction(
    * can't get in on a store that is empty by mistake.
    */
   boolean isInvitation() {
-    return local.isBlank()
+    return local.isUninitialized()
         && hello.getInvites()
         && peer != null
         && isForThisProcess()
@@ -71,29 +71,29 @@ record Introduction(
    * Returns whether the sender shows that another system has replaced this one, or the reverse. An
    * empty store shows no such thing, and neither does a process that has just been added.
    */
-  boolean isStray() {
-    boolean isEmptyStore = (hello.getBlank() || local.isBlank()) && hasSameChosenName();
+  boolean isOfOtherSystem() {
+    boolean isEmptyStore = (hello.getBlank() || local.isUninitialized()) && hasSameChosenName();
     return !hello.getSystem().equals(local.system())
         && isForThisProcess()
         && !isEmptyStore
-        && !isJoining()
+        && !mayBeInvited()
         && !isMerger();
   }
 
   /** Returns whether one of the two processes is blank, and may still be invited by somebody. */
-  private boolean isJoining() {
+  private boolean mayBeInvited() {
     return hello.getBlank()
-        ? local.isBlank() || peer == null || peer.isNewcomer()
-        : local.isBlank() && hello.getInvites();
+        ? local.isUninitialized() || peer == null || peer.isJoining()
+        : local.isUninitialized() && hello.getInvites();
   }
 
   /** A real newcomer has the old processes as its founders, so it never invites one. */
   private boolean isMerger() {
-    return peer != null && peer.isNewcomer() && hello.getInvites();
+    return peer != null && peer.isJoining() && hello.getInvites();
   }
 
   private boolean isSameSystem() {
-    return isJoining() ? hasSameChosenName() : hello.getSystem().equals(local.system());
+    return mayBeInvited() ? hasSameChosenName() : hello.getSystem().equals(local.system());
   }
 
   private boolean hasSameChosenName() {

@@ -246,13 +246,17 @@ public final class Link {
   }
 
   /**
-   * Replaces the link of the previous epoch. A process dials one connection at a time, so this link
-   * waits until the earlier link's attempt has ended.
+   * Starts afresh after a restore. A process dials one connection at a time, so if a dial is under
+   * way, the next one waits until that has ended.
    */
-  void takeOver(Link earlier) {
-    earlier.abandonHandshake();
-    if (!(earlier.state instanceof Idle)) {
-      state = earlier.state;
+  void reset() {
+    abandonHandshake();
+    if (state instanceof Idle) {
+      state = new Idle(0);
     }
+    reservedUntil = AT_ONCE;
+    failures = 0;
+    reported.clear();
+    isUnreachable = false;
   }
 }

@@ -11,34 +11,34 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event that another thread posts to a process's {@link Mailbox}: news from a connection, or a
- * call.
+ * An event that another thread posts to a process's {@link Mailbox}: something from a connection,
+ * or a call.
  */
 public sealed interface Mail {
 
   /** Something has happened at the start or the end of a connection. */
-  sealed interface News extends Mail {
-    boolean isQuestion();
+  sealed interface ConnectionEvent extends Mail {
+    boolean isProbe();
   }
 
-  record DialFailed(String peer, DialFailure failure, boolean isQuestion) implements News {}
+  record DialFailed(String peer, DialFailure failure, boolean isProbe) implements ConnectionEvent {}
 
-  sealed interface SessionNews extends News {
+  sealed interface SessionEvent extends ConnectionEvent {
     Session session();
 
     @Override
-    default boolean isQuestion() {
-      return session().isQuestion();
+    default boolean isProbe() {
+      return session().isProbe();
     }
   }
 
-  record Connected(Session session, String peer) implements SessionNews {}
+  record Connected(Session session, String peer) implements SessionEvent {}
 
-  record Greeted(Session session, Hello hello) implements SessionNews {}
+  record Greeted(Session session, Hello hello) implements SessionEvent {}
 
-  record Refused(Session session, Refusal refusal) implements SessionNews {}
+  record Refused(Session session, Refusal refusal) implements SessionEvent {}
 
-  record Closed(Session session) implements SessionNews {}
+  record Closed(Session session) implements SessionEvent {}
 
   /** {@code last} is the last acknowledgement; {@code null} if none has arrived. */
   record Arrived(

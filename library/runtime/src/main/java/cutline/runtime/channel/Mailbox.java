@@ -17,18 +17,22 @@ public final class Mailbox {
   public static final int BATCH = 2_048;
 
   private final Queue<Mail> mail = new LinkedBlockingQueue<>();
-  private final Pulses pulses = new Pulses();
+  private final Heartbeats heartbeats;
   private volatile Runnable onPost = () -> {};
   private volatile boolean closed;
+
+  public Mailbox(boolean offersHeartbeats) {
+    heartbeats = new Heartbeats(offersHeartbeats);
+  }
 
   /** Sets an action to run after each {@link #post}, on the thread that called {@code post}. */
   public void onPost(Runnable action) {
     onPost = action;
   }
 
-  /** Returns the pulses of the connections that post here. They bypass the process's thread. */
-  public Pulses pulses() {
-    return pulses;
+  /** Returns the heartbeats of the connections that post here. They bypass the process's thread. */
+  public Heartbeats heartbeats() {
+    return heartbeats;
   }
 
   public void post(Mail item) {

@@ -1,6 +1,8 @@
 package cutline.runtime.channel;
 
 import static cutline.runtime.Invariant.check;
+import static cutline.runtime.saved.StaleCause.MISSING_COMMITS;
+import static cutline.runtime.saved.StaleCause.MISSING_INCARNATION;
 import static cutline.runtime.time.Timed.AT_ONCE;
 import static cutline.runtime.time.Timed.NEVER;
 
@@ -8,12 +10,13 @@ import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.core.Topology;
-import cutline.runtime.ChannelLimits;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.process.Incarnation;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.saved.SavedPeer;
+import cutline.runtime.saved.SavedPeerOrBuilder;
+import cutline.runtime.saved.StaleCause;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
 import cutline.runtime.time.Timed;
@@ -23,6 +26,7 @@ import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +88,26 @@ public final class Peer {
    */
   private static final int MAX_CONTROL_ENTRIES = 1_000;
 
+  /**
+   * A peer's proof that this process's store isn't the newest.
+   *
+   * @param reason the details, in a sentence. It is only shown, so it can be reworded
+   */
+  record StaleReport(StaleCause cause, String reason) {
+
+    /** Version 0.1.0 stored no cause. Its only sentence about an incarnation had this ending. */
+    private static final String OLD_ENDING = " that isn't in this store";
+
+    static @Nullable StaleReport of(SavedPeerOrBuilder saved) {
+      String reason = saved.getOutdatedReason();
+      StaleCause cause = saved.getStaleCause();
+      if (cause == StaleCause.NO_CAUSE) {
+        cause = reason.endsWith(OLD_ENDING) ? MISSING_INCARNATION : MISSING_COMMITS;
+      }
+      return reason.isEmpty() ? null : new StaleReport(cause, reason);
+    }
+  }
+
   private final int index;
   private final String name;
   private final Outbox outbox;
@@ -100,11 +124,7 @@ public final class Peer {
 
   private @Nullable Incarnation incarnation;
 
-  /**
-   * How the peer noticed that this process's state is outdated, in a sentence; {@code null} if the
-   * peer doesn't consider the state outdated.
-   */
-  private @Nullable String outdatedReason;
+  private @Nullable StaleReport staleReport;
 
   /** The number of the last snapshot whose decision wasn't sent to the peer; 0 if none. */
   private long missedDecision;
@@ -122,16 +142,21 @@ public final class Peer {
   /** Whether the last acknowledgement has said that this process accepts no more messages. */
   private boolean hasReportedStop;
 
-  private final List<byte[]> signals = new ArrayList<>();
+  private final List<byte[]> unlogged = new ArrayList<>();
 
-  Peer(Topology topology, int self, int index, ChannelLimits limits, boolean isAdded) {
+  /** Loads the channels to and from the process with this index. */
+  Peer(NodeContext<?, ?> context, int index, Link link, boolean isAdded)
+      throws Store.StoreException {
+    Topology topology = context.topology();
+    int self = context.self();
     this.isAdded = isAdded;
     this.index = index;
     this.name = topology.name(index);
-    this.outbox = new Outbox(name, order(topology, self, index), limits);
+    this.outbox = new Outbox(name, order(topology, self, index), context.config().channels());
     this.comesInOrder = order(topology, index, self) == ChannelOrder.FIFO;
     this.pressure = new BackPressure(outbox, topology.size());
-    this.link = new Link(self < index);
+    this.link = link;
+    load(context, context.step().now());
   }
 
   /**
@@ -277,8 +302,8 @@ public final class Peer {
             .setMissedDecision(missedDecision)
             .setMessagesSent(machine.sentTo(index))
             .setMessagesReceived(machine.receivedFrom(index));
-    if (outdatedReason != null) {
-      saved.setOutdatedReason(outdatedReason);
+    if (staleReport != null) {
+      saved.setOutdatedReason(staleReport.reason()).setStaleCause(staleReport.cause());
     }
     if (incarnation != null) {
       saved.setIncarnation(incarnation.counter()).setNonce(incarnation.nonce());
@@ -291,7 +316,7 @@ public final class Peer {
     outbox.release();
   }
 
-  void load(NodeContext<?, ?> context, long now) throws Store.StoreException {
+  private void load(NodeContext<?, ?> context, long now) throws Store.StoreException {
     BufferedStore store = context.store();
     SavedPeer.Builder found = SavedPeer.newBuilder();
     store.read(
@@ -307,7 +332,7 @@ public final class Peer {
         });
     receivedDigest = found.getReceivedDigest();
     missedDecision = found.getMissedDecision();
-    outdatedReason = found.getOutdatedReason().isEmpty() ? null : found.getOutdatedReason();
+    staleReport = StaleReport.of(found);
     if (found.getIncarnation() > 0) {
       incarnation = new Incarnation(found.getIncarnation(), found.getNonce());
     }
@@ -381,9 +406,9 @@ public final class Peer {
    * Sends an entry after the next commit, but outside the log, so that it doesn't wait for a
    * backlog. The entry is lost unless the current connection lasts.
    */
-  public void signal(Entry.Builder entry) {
+  public void sendUnlogged(Entry.Builder entry) {
     if (link.isConnected()) {
-      signals.add(Frame.newBuilder().setEntry(entry).build().toByteArray());
+      unlogged.add(Frame.newBuilder().setEntry(entry).build().toByteArray());
     }
   }
 
@@ -393,7 +418,7 @@ public final class Peer {
   }
 
   private long nextTransmission() {
-    return !signals.isEmpty() ? AT_ONCE : Math.min(acknowledgeBy, outbox.nextDue());
+    return !unlogged.isEmpty() ? AT_ONCE : Math.min(acknowledgeBy, outbox.nextDue());
   }
 
   /**
@@ -418,8 +443,8 @@ public final class Peer {
       owedMarkers = 0;
       hasReportedStop = hasStopped;
     }
-    frames.addAll(signals);
-    signals.clear();
+    frames.addAll(unlogged);
+    unlogged.clear();
     outbox.transmit(now, frames);
     session.send(frames);
   }
@@ -427,11 +452,6 @@ public final class Peer {
   /** Closes the connection, and returns whether there was one. */
   public boolean disconnect() {
     return link.disconnect();
-  }
-
-  /** Replaces the object that stood for the same peer before a restore. */
-  void takeOver(Peer earlier) {
-    link.takeOver(earlier.link);
   }
 
   /** Returns whether the peer has missed so much that it is left out of new snapshots. */
@@ -453,7 +473,7 @@ public final class Peer {
   }
 
   /** Returns whether the peer was added to the running system, and has never been connected. */
-  public boolean isNewcomer() {
+  public boolean isJoining() {
     return isAdded && incarnation == null;
   }
 
@@ -467,7 +487,7 @@ public final class Peer {
 
   /** A newcomer has missed all snapshots so far, and would find the next one's number too high. */
   public void missesEarlierDecisions(long lastSnapshot) {
-    if (isNewcomer() && outbox.last() == 0) {
+    if (isJoining() && outbox.last() == 0) {
       missesDecision(lastSnapshot);
     }
   }
@@ -484,21 +504,20 @@ public final class Peer {
   void resumeWith(Incarnation current, SequenceSet heard) {
     changed |= !current.equals(incarnation);
     incarnation = current;
-    signals.clear();
+    unlogged.clear();
     hasReportedStop = false;
     pressure.reported(Acknowledgement.getDefaultInstance(), 0);
     outbox.resume(heard);
   }
 
-  @Nullable String outdatedReason() {
-    return outdatedReason;
+  /** Returns how the peer has shown that this process's store is stale; {@code null} if not. */
+  @Nullable StaleReport staleReport() {
+    return staleReport;
   }
 
-  void setOutdatedReason(@Nullable String sentence) {
-    if (sentence == null ? outdatedReason != null : !sentence.equals(outdatedReason)) {
-      outdatedReason = sentence;
-      changed = true;
-    }
+  void setStaleReport(@Nullable StaleReport report) {
+    changed |= !Objects.equals(report, staleReport);
+    staleReport = report;
   }
 
   void checkInvariants(SnapshotMachine<?> machine) {

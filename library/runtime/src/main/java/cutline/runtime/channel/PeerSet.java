@@ -28,15 +28,13 @@ public final class PeerSet implements Iterable<Peer> {
   private final List<Peer> peers = new ArrayList<>();
   private @Nullable String disagreement;
 
-  public PeerSet(NodeContext<?, ?> context, Membership membership) throws Store.StoreException {
+  public PeerSet(NodeContext<?, ?> context, Links links, Membership membership)
+      throws Store.StoreException {
     this.context = context;
     for (int index = 0; index < context.topology().size(); index++) {
       if (index != context.self()) {
-        boolean isAdded = membership.added().contains(context.topology().name(index));
-        peers.add(
-            new Peer(
-                context.topology(), context.self(), index, context.config().channels(), isAdded));
-        peers.getLast().load(context, context.step().now());
+        String name = context.topology().name(index);
+        peers.add(new Peer(context, index, links.to(name), membership.added().contains(name)));
       }
     }
   }
@@ -71,11 +69,11 @@ public final class PeerSet implements Iterable<Peer> {
     return null;
   }
 
-  /** Replaces the peers of the previous epoch, and closes their connections. */
-  public void takeOver(PeerSet earlier) {
-    for (Peer peer : earlier) {
+  /** Ends all connections and handshakes, because their hellos belong to the previous epoch. */
+  public void resetLinks() {
+    for (Peer peer : peers) {
       disconnect(peer);
-      get(peer.index()).takeOver(peer);
+      peer.link().reset();
     }
   }
 
@@ -154,16 +152,12 @@ public final class PeerSet implements Iterable<Peer> {
   }
 
   /** Returns how a peer has shown that this process's store isn't the newest, if one has. */
-  @Nullable String outdatedReason() {
-    return peers.stream()
-        .map(Peer::outdatedReason)
-        .filter(Objects::nonNull)
-        .findFirst()
-        .orElse(null);
+  Peer.@Nullable StaleReport staleReport() {
+    return peers.stream().map(Peer::staleReport).filter(Objects::nonNull).findFirst().orElse(null);
   }
 
-  public void forgetObjections() {
-    peers.forEach(peer -> peer.setOutdatedReason(null));
+  public void clearStaleReports() {
+    peers.forEach(peer -> peer.setStaleReport(null));
   }
 
   public void save(BufferedStore store, SnapshotMachine<?> machine) throws Store.StoreException {
@@ -188,9 +182,7 @@ public final class PeerSet implements Iterable<Peer> {
   public void checkInvariants(SnapshotMachine<?> machine) {
     for (Peer peer : peers) {
       peer.checkInvariants(machine);
-      check(
-          outdatedReason() == null || !peer.isConnected(),
-          "an outdated process has no connections");
+      check(staleReport() == null || !peer.isConnected(), "a stale process has no connections");
     }
   }
 }

@@ -2,7 +2,6 @@ package cutline.runtime.channel;
 
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.network.Connection;
-import cutline.runtime.network.DialFailure;
 import cutline.runtime.network.Transport;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Frame;
@@ -42,11 +41,10 @@ public final class Session implements Transport.Receiver {
   /** The peer that this process has connected to; {@code null} if the peer made the connection. */
   private final @Nullable String dialed;
 
-  private final boolean isQuestion;
+  private final boolean isProbe;
 
-  public Session(
-      Connection connection, Mailbox mailbox, @Nullable String dialed, boolean isQuestion) {
-    this.isQuestion = isQuestion;
+  public Session(Connection connection, Mailbox mailbox, @Nullable String dialed, boolean isProbe) {
+    this.isProbe = isProbe;
     this.connection = connection;
     this.mailbox = mailbox;
     this.unhandled = new ReadThrottle(connection, MAX_UNHANDLED);
@@ -57,42 +55,17 @@ public final class Session implements Transport.Receiver {
     return dialed;
   }
 
-  /** Returns whether this connection carries one of the {@link Questions}, and no channel. */
-  public boolean isQuestion() {
-    return isQuestion;
-  }
-
-  static Transport.Dialer dialer(
-      Mailbox mailbox, String peer, boolean isQuestion, boolean isPatient) {
-    return new Transport.Dialer() {
-      @Override
-      public boolean isPatient() {
-        return isPatient;
-      }
-
-      @Override
-      public boolean isQuestion() {
-        return isQuestion;
-      }
-
-      @Override
-      public Transport.Receiver connected(Connection connection) {
-        Session session = new Session(connection, mailbox, peer, isQuestion);
-        mailbox.post(new Mail.Connected(session, peer));
-        return session;
-      }
-
-      @Override
-      public void failed(DialFailure failure) {
-        mailbox.post(new Mail.DialFailed(peer, failure, isQuestion));
-      }
-    };
+  /**
+   * Returns whether this connection carries a probe of the {@link StartupCheck}, and no channel.
+   */
+  public boolean isProbe() {
+    return isProbe;
   }
 
   @Override
   public void received(byte[] frame) throws MalformedException {
     Frame parsed = WireMessages.parse(frame);
-    if (parsed.hasPulse() && mailbox.pulses().isOn()) {
+    if (parsed.hasPulse() && mailbox.heartbeats().isOn()) {
       return; // Another thread sends these, so they can come at any time.
     } else if (refused) {
       throw new MalformedException("a frame after a refusal");
@@ -103,8 +76,8 @@ public final class Session implements Transport.Receiver {
           throw new MalformedException("a second hello");
         }
         greeted = true;
-        if (parsed.getHello().getPulse() && mailbox.pulses().isOn()) {
-          mailbox.pulses().add(this);
+        if (parsed.getHello().getPulse() && mailbox.heartbeats().isOn()) {
+          mailbox.heartbeats().add(this);
         }
         mailbox.post(new Mail.Greeted(this, parsed.getHello()));
       }
@@ -153,7 +126,7 @@ public final class Session implements Transport.Receiver {
 
   @Override
   public void closed() {
-    mailbox.pulses().remove(this);
+    mailbox.heartbeats().remove(this);
     mailbox.post(new Mail.Closed(this));
   }
 
@@ -171,7 +144,7 @@ public final class Session implements Transport.Receiver {
 
   public void greet(Hello hello) {
     Hello.Builder whole = hello.toBuilder();
-    if (mailbox.pulses().isOn()) {
+    if (mailbox.heartbeats().isOn()) {
       whole.setPulse(true);
     } else {
       whole.clearClaimed(); // Only the library's nodes have successors that stand by.

@@ -262,6 +262,11 @@ public final class KeyedState {
     return piece.finish(isLast);
   }
 
+  /** Returns whether {@link #closeIdleReadings} may have something to close. */
+  public boolean hasReadings() {
+    return !readings.isEmpty();
+  }
+
   /** A reading holds old values in memory, so call this regularly, to end the abandoned ones. */
   public void closeIdleReadings() {
     readings.keySet().removeAll(idleReadings);

@@ -33,8 +33,8 @@ public final class TimerQueue {
     }
 
     @Override
-    public String noteKey() {
-      return StoreKey.TIMER_NOTE.key(key());
+    public String poisonKey() {
+      return StoreKey.POISON_TIMER.key(key());
     }
 
     @Override

@@ -63,9 +63,8 @@ public interface NodeListener<S, M> {
    *
    * @param earliestTimer when the earliest timer is or was due, on {@link
    *     EngineApplication#timerClock}; {@link Timed#NEVER} if there is no timer
-   * @param isCurrent false while this process is outdated, or is waiting for its peers
    */
-  default void measuredSelf(long earliestTimer, boolean isCurrent) {}
+  default void measuredTimers(long earliestTimer) {}
 
   /** Called when this process has changed its peers, or finds that another has different ones. */
   default void membershipChanged(String sentence) {}

@@ -28,7 +28,7 @@ public interface Transport {
   interface Dialer {
 
     /** Returns whether the connection is only for a question, and not for channels. */
-    default boolean isQuestion() {
+    default boolean isProbe() {
       return false;
     }
 

@@ -1,14 +1,14 @@
 package cutline.runtime.node;
 
+import static cutline.runtime.time.Timed.NEVER;
+
 import cutline.runtime.application.ApplicationInvoker;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
-import cutline.runtime.channel.Trust;
+import cutline.runtime.channel.StartupCheck;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.process.status.CallAdmission.Need;
-import cutline.runtime.process.status.Status;
 import cutline.runtime.time.StepClock;
-import cutline.runtime.time.Timed;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -18,49 +18,39 @@ import org.jspecify.annotations.Nullable;
  * peers, it holds back those that need them. That only spares the callers a refusal when processes
  * start together: {@link CallAdmission} checks each call when its turn has come.
  */
-final class Calls implements Timed {
+final class Calls {
 
   private record Held(Mail.Call call, long deadline) {}
 
   private final NodeContext<?, ?> context;
-  private final ApplicationInvoker<?, ?> invoker;
   private final OwnerCheck ownerCheck;
   private final Deque<Held> held = new ArrayDeque<>();
 
-  Calls(NodeContext<?, ?> context, ApplicationInvoker<?, ?> invoker, OwnerCheck ownerCheck) {
+  Calls(NodeContext<?, ?> context, OwnerCheck ownerCheck) {
     this.context = context;
-    this.invoker = invoker;
     this.ownerCheck = ownerCheck;
   }
 
-  void takeOver(Calls earlier) {
-    held.addAll(earlier.held);
-  }
-
-  void arrived(Mail.Call call, long now) {
-    if (call.need() != Need.NOTHING && (isWaiting() || !held.isEmpty())) {
-      held.add(new Held(call, now + Trust.WAIT_TIMEOUT));
+  void arrived(Mail.Call call, ApplicationInvoker<?, ?> invoker, long now) {
+    if (call.need() != Need.NOTHING && (context.status().isWaiting() || !held.isEmpty())) {
+      held.add(new Held(call, now + StartupCheck.WAIT_TIMEOUT));
     } else {
-      run(call);
+      run(call, invoker);
     }
   }
 
-  private boolean isWaiting() {
-    return context.status().state() == Status.State.WAITING;
-  }
-
-  private void run(Mail.Call call) {
+  private void run(Mail.Call call, ApplicationInvoker<?, ?> invoker) {
     Exception refusal = context.admission().onTurn(call.need());
     if (refusal == null) {
       ownerCheck.request(); // A process that has been replaced must not answer from its old state.
     }
-    Exception failure = refusal == null ? invoke(call) : refusal;
+    Exception failure = refusal == null ? invoke(call, invoker) : refusal;
     if (failure != null) {
       context.afterCommit(() -> call.failed().accept(failure));
     }
   }
 
-  private @Nullable Exception invoke(Mail.Call call) {
+  private @Nullable Exception invoke(Mail.Call call, ApplicationInvoker<?, ?> invoker) {
     try {
       return invoker.call(null, call.action());
     } catch (Error e) {
@@ -69,21 +59,19 @@ final class Calls implements Timed {
     }
   }
 
-  @Override
-  public long dueAt(long now) {
+  long dueAt(long now) {
     if (held.isEmpty()) {
       return NEVER;
     }
-    return isWaiting() ? held.element().deadline() : now;
+    return context.status().isWaiting() ? held.element().deadline() : now;
   }
 
   /** Runs the calls whose wait is over, as far as they fit into this step. */
-  @Override
-  public void runDue(long now) {
+  void runDue(ApplicationInvoker<?, ?> invoker, long now) {
     StepClock clock = context.step().clock();
     long start = held.isEmpty() ? 0 : clock.elapsed();
     for (int left = Mailbox.BATCH; left > 0 && dueAt(now) <= now; left--) {
-      run(held.remove().call());
+      run(held.remove().call(), invoker);
       if (clock.isPastLimit(start)) {
         return;
       }

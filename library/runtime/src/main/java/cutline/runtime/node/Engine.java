@@ -2,50 +2,72 @@ package cutline.runtime.node;
 
 import cutline.runtime.EngineApplication;
 import cutline.runtime.EngineRefusedException;
+import cutline.runtime.Invariant;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.application.Ticks;
+import cutline.runtime.application.Transactions;
+import cutline.runtime.application.UndeliveredMessages;
+import cutline.runtime.channel.Links;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Peer;
+import cutline.runtime.channel.PeerSet;
+import cutline.runtime.channel.StartupCheck;
 import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.keyed.Cuts;
+import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.listener.HaltCause;
 import cutline.runtime.listener.NodeListener;
+import cutline.runtime.listener.Warning;
 import cutline.runtime.network.Transport;
 import cutline.runtime.process.BufferedStore;
+import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.process.status.CallAdmission;
 import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.snapshot.RestoreProtocol;
 import cutline.runtime.store.Store;
 import cutline.runtime.time.StepClock;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process: an application, its channels and its part in snapshots. Each {@link #step}
- * {@linkplain ApplyPhase applies} what has arrived, {@linkplain CommitPhase commits} the changes,
- * and only then {@linkplain ReleasePhase releases} messages and answers.
+ * One process: an application, its channels and its part in snapshots. Each {@link #step} has three
+ * phases. It {@linkplain #apply applies} what has arrived, {@linkplain #commit commits} the
+ * changes, and only then {@linkplain #release releases} messages and answers.
  *
  * <p>An engine has no thread, clock or source of randomness of its own. In production, a {@link
  * NodeDriver} calls {@code step}.
+ *
+ * <p>A restore replaces the {@link Epoch}, and nothing else. The other objects here last as long as
+ * the process, so they get the epoch's parts as arguments, and never keep them.
  */
 public final class Engine<S, M> {
 
-  private final NodeAccess<S, M> access = new NodeAccess<>(this::currentComponents);
-  private final NodeContext<S, M> context;
-  private final Transport transport;
-  private final Mailbox mailbox = new Mailbox();
-  private final Answers answers = new Answers();
-  private final long nonce;
+  /** Calls yield to other work after a multiple of this many. */
+  private static final int CALL_STRIDE = 256;
 
-  // A restore replaces the components, and the phases that work on them.
-  private Components<S, M> components;
-  private ApplyPhase apply;
-  private CommitPhase commit;
-  private ReleasePhase release;
+  private final NodeAccess<S, M> access = new NodeAccess<>(this);
+  private final Answers answers = new Answers();
+  private final Map<String, Long> unreportedRestores = new TreeMap<>();
+  private final NodeContext<S, M> context;
+  private final Mailbox mailbox;
+  private final Links links;
+  private final StartupCheck check;
+  private final OwnerCheck ownerCheck;
+  private final Calls calls;
+  private final Ticks<M> ticks;
+
+  /** The entries may fill most of the heap, so a restore changes them in place. */
+  private final KeyedState keyed;
+
+  private Epoch<S, M> epoch;
 
   /**
    * Creates a process, or resumes it if the store contains its state.
@@ -62,20 +84,43 @@ public final class Engine<S, M> {
       NodeListener<S, M> listener,
       long time)
       throws Store.StoreException {
-    this.context =
-        NodeContext.of(config, application, new CheckedCodec<>(codec), listener, store, time);
-    this.transport = transport;
-    this.nonce = config.random().getAsLong();
+    context = NodeContext.of(config, application, new CheckedCodec<>(codec), listener, store, time);
+    mailbox = new Mailbox(/* offersHeartbeats= */ config.isLibrary());
+    links = new Links(context, transport, mailbox);
+    check = new StartupCheck(context, links);
+    ownerCheck = new OwnerCheck(context);
+    calls = new Calls(context, ownerCheck);
+    ticks = new Ticks<>(context);
+
     context.progress().beginOwnWork();
-    load(null);
+    LocalProcess local = new LocalProcess(context);
+    keyed = new KeyedState(context.store(), newCuts(context));
+    epoch = load(local, store.hasAcceptedLoss());
+    check.review(epoch.peers());
     context.progress().pause();
+    if (config.isLibrary()) {
+      // A node may be a standby that is taking over. It claims the store only after everything has
+      // loaded, so that a start that fails doesn't fence a healthy owner. Converting old keyed
+      // state comes last, because the version that wrote it can't read the result.
+      store.checkOwner();
+      keyed.convertRows();
+    }
   }
 
-  private void load(@Nullable Components<S, M> earlier) throws Store.StoreException {
-    components = Components.load(context, transport, mailbox, nonce, earlier);
-    apply = new ApplyPhase(components);
-    commit = new CommitPhase(components, answers);
-    release = new ReleasePhase(components, answers);
+  private static Cuts newCuts(NodeContext<?, ?> context) throws Store.StoreException {
+    Consumer<String> expired =
+        id ->
+            context.warn(
+                new Warning(
+                    Warning.Kind.SNAPSHOT_EXPIRED,
+                    ("%s can no longer restore snapshot %s, because too many keys have come and"
+                            + " gone since: take a new checkpoint, and save snapshots that must last")
+                        .formatted(context.name(), id)));
+    return new Cuts(context.store(), context.config().snapshots().kept(), expired);
+  }
+
+  private Epoch<S, M> load(LocalProcess local, boolean acceptsLoss) throws Store.StoreException {
+    return new Epoch<>(context, links, check, keyed, unreportedRestores, local, acceptsLoss);
   }
 
   /**
@@ -89,60 +134,213 @@ public final class Engine<S, M> {
 
   /** Leaves the remaining work to later steps when {@code clock} says so. */
   void step(long time, StepClock clock) {
-    if (!isHalted()) {
-      context.step().begin(time, clock);
-      context.progress().beginOwnWork();
-      runPhases(mailbox, time);
-      context.progress().pause();
+    if (isHalted()) {
+      return;
     }
-  }
-
-  private void runPhases(Mailbox mail, long now) {
-    apply.run(mail, now);
-    try {
-      if (isHalted() || !commit.run(now)) {
-        return;
+    context.step().begin(time, clock);
+    context.progress().beginOwnWork();
+    boolean takesMail = true;
+    while (apply(takesMail, time) && commit(time)) {
+      release(time);
+      RestoreProtocol.State.Decided restore = epoch.snapshots().restores().decision();
+      if (restore == null || !startNextEpoch(restore)) {
+        break;
       }
-    } catch (Store.StoreException e) {
-      halt(HaltCause.STORE, "its state could not be made durable: " + e.getMessage());
-      return;
+      // The new epoch first delivers the messages that were in flight, and dials the peers. New
+      // mail waits for the next step, so that no call sees the state without those messages.
+      takesMail = false;
     }
-    release.run(now);
-    RestoreProtocol.State.Decided decision = components.restores().decision();
-    if (decision != null) {
-      startEpoch(decision, now);
-    }
-  }
-
-  /** Restores this process to its part of a snapshot, with empty logs. */
-  private void startEpoch(RestoreProtocol.State.Decided decision, long now) {
-    RestoreProtocol.Attempt attempt = decision.attempt();
-    Components<S, M> before = components;
-    try {
-      StoredProcess.restore(
-          context.store(),
-          attempt.snapshot(),
-          attempt.epoch(),
-          attempt.id(),
-          0,
-          decision.request());
-      load(before);
-    } catch (Store.StoreException e) {
-      halt(HaltCause.STORE, "a restore could not be made durable: " + e.getMessage());
-      return;
-    }
-    components.takeOver(before, decision);
-    context.afterCommit(() -> context.listener().restored(attempt.snapshot()));
-    // Delivers the messages that were in flight, and dials the peers, before it takes any new mail.
-    if (!isHalted()) {
-      runPhases(new Mailbox(), now);
-    }
+    context.progress().pause();
   }
 
   /** Returns when {@link #step} must be called next, even if nothing arrives in the mailbox. */
   public long nextStep() {
     long now = context.step().now();
-    return Math.min(apply.dueAt(now), Math.min(commit.dueAt(), release.dueAt(now)));
+    long next = Math.min(epoch.dueAt(now), check.nextWarning());
+    next = Math.min(next, Math.min(calls.dueAt(now), ticks.dueAt(epoch.transactions())));
+    next = Math.min(next, Math.min(ownerCheck.dueAt(), epoch.transactions().events().dueAt()));
+    return Math.min(next, Math.min(epoch.peers().dueAt(), nextDial(now)));
+  }
+
+  private long nextDial(long now) {
+    return Math.min(check.nextProbe(epoch.peers()), epoch.handshakes().dueAt(now));
+  }
+
+  /**
+   * The first phase: handles what has arrived, and what is due. All of that changes only memory and
+   * the store's batch. Returns whether the engine is still running.
+   *
+   * <p>Calls, entries and timers share the step's time, so that a flood of one kind can't starve
+   * the others: each stops when the {@link StepClock} says so, and continues in the next step. The
+   * snapshots' work comes last, because it acts on what the step has brought, such as the last
+   * report of a snapshot.
+   */
+  private boolean apply(boolean takesMail, long now) {
+    Transactions<S, M> transactions = epoch.transactions();
+    epoch.beginStep(now);
+    // A timer fires only after its commit. One that has waited for that goes before the mail.
+    // Otherwise, a call that sets it again in every step would keep it from ever firing.
+    if (transactions.timers().hasWaitedForCommit()) {
+      transactions.timers().runDue(now);
+    }
+    if (takesMail) {
+      mailbox.drain(this::mustYield, item -> handle(item, now));
+    }
+    if (isHalted()) {
+      return false;
+    }
+    epoch.inboxes().runDue(now);
+    calls.runDue(transactions.invoker(), now);
+    ticks.runDue(transactions, now);
+    transactions.timers().runDue(now);
+    transactions.endStep(now);
+    epoch.inboxes().failStalledSnapshots(now);
+    epoch.snapshots().runDue(now);
+    check.warnIfWaiting(now);
+    return !isHalted();
+  }
+
+  /**
+   * A flood of calls must leave time for the entries that are waiting. Quick calls yield only after
+   * a full stride, so that many share a commit. Slow ones yield at the step's limit.
+   */
+  private boolean mustYield(int count) {
+    StepClock clock = context.step().clock();
+    return count % CALL_STRIDE == 0
+        ? clock.isPastTarget() || epoch.inboxes().hasWork()
+        : clock.isPastLimit(0);
+  }
+
+  private void handle(Mail item, long now) {
+    switch (item) {
+      case Mail.Arrived arrived -> epoch.inboxes().arrived(arrived, now);
+      case Mail.Call call -> calls.arrived(call, epoch.transactions().invoker(), now);
+      case Mail.ConnectionEvent event -> {
+        boolean wasProbing = !context.status().mayConnect();
+        epoch.handshakes().handle(event, now);
+        if (wasProbing) {
+          // This event may have ended the start-up check. The stored messages have waited for that,
+          // and must go before the calls that follow in the mailbox.
+          epoch.inboxes().runDue(now);
+        }
+      }
+    }
+  }
+
+  /**
+   * The second phase: makes all of the step's changes durable, as one batch. Returns whether they
+   * are. They aren't if the commit can wait for a later step, or if the engine has stopped.
+   */
+  private boolean commit(long now) {
+    List<Runnable> waiting = context.afterCommit().list();
+    boolean hasApplicationChanged;
+    try {
+      hasApplicationChanged = epoch.transactions().invoker().save();
+    } catch (RuntimeException | Error e) {
+      answers.blameAll(waiting); // Any of the step's calls may have made the state unencodable.
+      throw e;
+    }
+    if ((!hasApplicationChanged && mayPostponeCommit(now)) || !answers.beginCommit(waiting)) {
+      return false;
+    }
+    try {
+      write(now);
+      check.recordLocation();
+    } catch (Store.StoreException e) {
+      halt(HaltCause.STORE, "its state could not be made durable: " + e.getMessage());
+      return false;
+    }
+    answers.committed();
+    return true;
+  }
+
+  /**
+   * Returns whether nothing depends on a commit yet. That way, the markers of a snapshot don't each
+   * cause a separate commit.
+   */
+  private boolean mayPostponeCommit(long now) {
+    return !epoch.snapshots().restores().isDecided()
+        && ownerCheck.dueAt() > now
+        && epoch.peers().mayWait(now)
+        && !context.afterCommit().isAwaited()
+        && epoch.transactions().events().mayWait(now)
+        && nextDial(now) > now;
+  }
+
+  private void write(long now) throws Store.StoreException {
+    PeerSet peers = epoch.peers();
+    BufferedStore store = context.store();
+    epoch.transactions().events().save();
+    epoch.snapshots().participant().save();
+    if (!store.isEmpty() || peers.isChanged()) {
+      peers.save(store, epoch.machine());
+      store.commit();
+      peers.committed();
+      keyed.committed();
+      ownerCheck.proved();
+    } else if (ownerCheck.dueAt() <= now) {
+      store.checkOwner();
+      ownerCheck.proved();
+    }
+  }
+
+  /**
+   * The last phase: sends entries and acknowledgements, dials, and runs the actions that were
+   * waiting for the commit.
+   *
+   * <p>All of these wait for the disk, because after a crash, this process resumes from its last
+   * commit, while others remember what it has told them. If they left any earlier:
+   *
+   * <ul>
+   *   <li>A message could count twice. The receiver gets $10, but the sender restarts with the $10
+   *       still in its balance, and gives the entry's number to another message.
+   *   <li>An acknowledgement could lose a message. The sender deletes its copy, and the receiver
+   *       restarts without having applied it.
+   *   <li>A marker could announce a cut that the crash erases. The process would record its state
+   *       again later, after sending messages that its peers count as sent after the cut.
+   *   <li>A vote for a restore, or an answer to a caller, could be a promise that the process has
+   *       forgotten.
+   * </ul>
+   *
+   * <p>A crash between the commit and this phase does no harm to the channels: their entries are in
+   * the store and are sent after the restart, and receivers ignore numbers that they already have.
+   * The price is the latency of one commit, which everything in a step shares.
+   */
+  private void release(long now) {
+    Invariant.check(context.store().isEmpty(), "nothing leaves a process before its commit");
+    UndeliveredMessages<?> undelivered = epoch.transactions().undelivered();
+    for (Peer peer : epoch.peers()) {
+      peer.transmit(now, undelivered.stopReason(peer.name()));
+      context.listener().measured(peer.name(), peer.backlog(), undelivered.isBlocked(peer.name()));
+    }
+    check.sendProbes(epoch.peers(), now);
+    epoch.handshakes().runDue(now);
+    context.listener().measuredTimers(keyed.timers().earliest());
+    for (Runnable action : context.afterCommit().take()) {
+      context.progress().beginOwnWork();
+      action.run();
+    }
+    answers.forget();
+  }
+
+  /**
+   * Restores this process to its part of a snapshot, with empty logs. Returns whether the engine is
+   * still running.
+   */
+  private boolean startNextEpoch(RestoreProtocol.State.Decided restore) {
+    RestoreProtocol.Attempt attempt = restore.attempt();
+    try {
+      StoredProcess.restore(
+          context.store(), attempt.snapshot(), attempt.epoch(), attempt.id(), 0, restore.request());
+      Epoch<S, M> next = load(new LocalProcess(context), /* acceptsLoss= */ false);
+      epoch.end(restore);
+      epoch = next;
+    } catch (Store.StoreException e) {
+      halt(HaltCause.STORE, "a restore could not be made durable: " + e.getMessage());
+      return false;
+    }
+    context.afterCommit(() -> context.listener().restored(attempt.snapshot()));
+    return !isHalted();
   }
 
   /**
@@ -150,7 +348,7 @@ public final class Engine<S, M> {
    * thread-safe. If the action throws an exception, everything that the action did is undone.
    *
    * @param need what the call needs from the process. If that is missing, the call fails with an
-   *     {@link EngineRefusedException}, after up to 10 seconds if the peers may yet vouch
+   *     {@link EngineRefusedException}, after up to 10 seconds during the start-up check
    * @return a future that completes once everything that the result depends on is durable, or fails
    *     with the refusal or the action's exception. If the engine stops first, only {@link
    *     #abandon} may complete it
@@ -185,9 +383,25 @@ public final class Engine<S, M> {
     return context.step().isOnItsThread();
   }
 
-  private Components<S, M> currentComponents() {
+  /** Returns the current epoch. Only the engine's thread may use it. */
+  Epoch<S, M> epoch() {
     context.step().requireItsThread();
-    return components;
+    return epoch;
+  }
+
+  NodeContext<S, M> context() {
+    context.step().requireItsThread();
+    return context;
+  }
+
+  List<String> awaitedPeers() {
+    context.step().requireItsThread();
+    return check.awaited();
+  }
+
+  /** Returns whether the process has passed the start-up check. Any thread may ask. */
+  public boolean isVerified() {
+    return context.status().isRunning();
   }
 
   /** Returns the object that decides whether a call is refused. */
@@ -201,35 +415,11 @@ public final class Engine<S, M> {
   }
 
   /**
-   * Converts keyed state that an earlier version has stored, which that version then refuses. So
-   * call this once the start has passed every check, and before the first step.
-   */
-  public void convertStore() throws Store.StoreException {
-    components.keyed().convertRows();
-  }
-
-  /**
-   * For tests and the test kit, whose stores are never lost or copied: skips the questions of a
-   * start. Call this before the first step.
-   */
-  public void assumeVouchedFor() {
-    components.trust().assumeVouchedFor();
-  }
-
-  /**
-   * Makes this process connect to nobody while another one answers under its own name, which the
-   * transport must be able to dial. Call this before the first step.
-   */
-  public void awaitRival() {
-    components.trust().awaitRival();
-  }
-
-  /**
    * For the test kit: returns the entries that the current call has changed so far, by their map's
    * name, a space and their key. A removed entry is {@code null}.
    */
   public Map<String, @Nullable Object> keyedChanges() {
-    return components.invoker().keyedChanges();
+    return epoch.transactions().invoker().keyedChanges();
   }
 
   /** Sets an action that tells the driver of new mail. It runs on the thread that brings it. */
@@ -257,7 +447,7 @@ public final class Engine<S, M> {
    */
   public void checkInvariants() {
     if (!isHalted()) {
-      components.checkInvariants();
+      epoch.checkInvariants();
     }
   }
 
@@ -288,7 +478,7 @@ public final class Engine<S, M> {
   void halt(HaltCause cause, String reason) {
     if (!isHalted()) {
       mailbox.close();
-      components.peers().forEach(Peer::disconnect);
+      epoch.peers().forEach(Peer::disconnect);
       context.listener().halted(cause, context.name() + " stops: " + reason);
     }
   }

@@ -1,23 +1,35 @@
 package cutline.runtime.node;
 
+import cutline.core.SnapshotId;
 import cutline.runtime.application.Pause;
+import cutline.runtime.application.Transactions;
 import cutline.runtime.application.UndeliveredMessages;
+import cutline.runtime.channel.Handshakes;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Peer;
+import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Session;
-import cutline.runtime.channel.Trust;
+import cutline.runtime.channel.WireMessages;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.listener.Warning;
 import cutline.runtime.process.NodeContext;
+import cutline.runtime.snapshot.SnapshotProtocols;
 import cutline.runtime.time.StepClock;
 import cutline.runtime.time.Timed;
+import cutline.runtime.wire.Entry;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.function.BiConsumer;
+import java.util.List;
+import java.util.Objects;
 
 /**
- * Holds the entries that have arrived until the process has time for them. Channels take turns, and
- * each step handles only a few entries, so a backlog holds up neither other channels nor calls.
- * Nothing here is durable: the senders keep these entries until they are acknowledged.
+ * The receiving end of the channels. It holds the entries that have arrived until the process has
+ * time for them, drops those that it already has, and passes each new one to its protocol.
+ *
+ * <p>Channels take turns, and each step handles only a few entries, so a backlog holds up neither
+ * other channels nor calls. Nothing here is durable: the senders keep these entries until they are
+ * acknowledged.
  */
 final class Inboxes implements Timed {
 
@@ -33,11 +45,12 @@ final class Inboxes implements Timed {
     }
   }
 
-  private final UndeliveredMessages<?> undelivered;
-  private final Trust trust;
   private final NodeContext<?, ?> context;
+  private final PeerSet peers;
+  private final Handshakes handshakes;
+  private final UndeliveredMessages<?> undelivered;
   private final Pause pause;
-  private final BiConsumer<Peer, Mail.Numbered> handler;
+  private final SnapshotProtocols<?, ?> snapshots;
 
   /** The inboxes that aren't empty, in the order of their next turns. */
   private final Deque<Inbox> turns = new ArrayDeque<>();
@@ -45,12 +58,18 @@ final class Inboxes implements Timed {
   private int budget;
   private int overdueSteps;
 
-  Inboxes(Components<?, ?> components, BiConsumer<Peer, Mail.Numbered> handler) {
-    this.context = components.context();
-    this.trust = components.trust();
-    this.pause = components.pause();
-    this.undelivered = components.undelivered();
-    this.handler = handler;
+  Inboxes(
+      NodeContext<?, ?> context,
+      PeerSet peers,
+      Handshakes handshakes,
+      Transactions<?, ?> transactions,
+      SnapshotProtocols<?, ?> snapshots) {
+    this.context = context;
+    this.peers = peers;
+    this.handshakes = handshakes;
+    this.undelivered = transactions.undelivered();
+    this.pause = transactions.pause();
+    this.snapshots = snapshots;
   }
 
   void beginStep(long now) {
@@ -58,8 +77,48 @@ final class Inboxes implements Timed {
     budget = now < pause.earliestDelivery() ? 0 : batch;
   }
 
-  void add(Peer peer, Session session, Mail.Numbered entry) {
-    inbox(peer, session).entries().add(entry);
+  void arrived(Mail.Arrived arrived, long now) {
+    Session session = arrived.session();
+    Peer peer = peers.connectedBy(session);
+    if (peer == null) {
+      peer = handshakes.agreed(session, now);
+    }
+    if (peer != null) {
+      acknowledged(peer, arrived, now);
+    }
+    for (Mail.Numbered numbered : arrived.entries()) {
+      if (peer == null || !peer.isConnected()) {
+        session.handled(numbered);
+      } else if (isUnlogged(numbered.entry())) {
+        session.handled(numbered);
+        applyOrReject(peer, numbered.entry(), now);
+      } else {
+        inbox(peer, session).entries().add(numbered);
+        if (undelivered.isFull(peer.name())) {
+          peer.acknowledgeBy(now); // Tells the peer why its entry has to wait.
+        }
+      }
+    }
+    runDue(now);
+  }
+
+  private void acknowledged(Peer peer, Mail.Arrived arrived, long now) {
+    try {
+      peer.acknowledged(arrived, now);
+    } catch (MalformedException e) {
+      reject(peer, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** See {@link Peer#sendUnlogged}. */
+  private static boolean isUnlogged(Entry entry) {
+    return entry.getNumber() == 0
+        && (entry.hasRestorePrepare()
+            || entry.hasRestoreVote()
+            || entry.hasRestoreAbort()
+            || entry.hasKeyedRequest()
+            || entry.hasKeyedPiece()
+            || entry.hasReport());
   }
 
   private Inbox inbox(Peer peer, Session session) {
@@ -81,17 +140,28 @@ final class Inboxes implements Timed {
     return hasStoredWork();
   }
 
-  /**
-   * Returns whether a peer's entries wait behind a message that a blocked channel has no room for.
-   */
-  boolean isStalled(Peer peer) {
+  /** Entries stay in order, so a snapshot whose marker or report is stuck could only time out. */
+  void failStalledSnapshots(long now) {
+    for (Peer peer : peers) {
+      boolean isInboxStalled = isStalled(peer);
+      if (isInboxStalled) {
+        snapshots.participant().abandonBehind(peer);
+      }
+      if (isInboxStalled || peer.isMarkerStalled()) {
+        snapshots.initiator().abortBehind(peer, now);
+      }
+    }
+  }
+
+  /** Returns whether a peer's entries wait behind a message that its channel has no room for. */
+  private boolean isStalled(Peer peer) {
     return undelivered.isBlocked(peer.name())
         && turns.stream().anyMatch(inbox -> inbox.session() == peer.session() && !isReady(inbox));
   }
 
   /** Delivering a stored message has effects, too, so it waits until the peers have vouched. */
   private boolean hasStoredWork() {
-    return undelivered.canDeliver() && trust.standing().mayConnect();
+    return undelivered.canDeliver() && context.status().mayConnect();
   }
 
   @Override
@@ -151,11 +221,84 @@ final class Inboxes implements Timed {
       turns.add(inbox);
     }
     inbox.session().handled(first);
-    handler.accept(inbox.peer(), first);
+    handleEntry(inbox.peer(), first);
   }
 
   private boolean isReady(Inbox inbox) {
     return undelivered.accepts(inbox.peer().name())
         || !inbox.entries().element().entry().hasMessage();
+  }
+
+  private void handleEntry(Peer peer, Mail.Numbered numbered) {
+    long now = context.step().now();
+    Entry entry = numbered.entry();
+    peer.oweAcknowledgement(entry, now);
+    if (peer.received().contains(entry.getNumber())) {
+      return;
+    }
+    if (!peer.awaits(entry.getNumber())) {
+      reject(
+          peer,
+          "entry %d arrived too early: only entries up to %s had been received"
+              .formatted(entry.getNumber(), peer.received()));
+    } else if (applyOrReject(peer, entry, now)) {
+      peer.receive(numbered);
+    }
+  }
+
+  private boolean applyOrReject(Peer peer, Entry entry, long now) {
+    try {
+      apply(peer, entry, now);
+      return true;
+    } catch (MalformedException e) {
+      reject(peer, "entry %d: %s".formatted(entry.getNumber(), e.getMessage()));
+      return false;
+    }
+  }
+
+  private void reject(Peer peer, String what) {
+    Session session = Objects.requireNonNull(peer.session());
+    context.warn(
+        new Warning(
+            Warning.Kind.PROTOCOL_ERROR,
+            "%s closed the connection to %s (%s): %s"
+                .formatted(context.name(), peer.name(), session.remote(), what)));
+    peers.disconnect(peer);
+  }
+
+  /** Handles an entry from a peer. If this method throws an exception, nothing has changed. */
+  private void apply(Peer peer, Entry entry, long now) throws MalformedException {
+    switch (entry.getContentCase()) {
+      case MESSAGE -> {
+        requireChannel(peer);
+        List<SnapshotId> carried = WireMessages.carried(context.topology(), entry);
+        if (peer.comesInOrder() && !carried.isEmpty()) {
+          throw new MalformedException(
+              "a message that carries snapshot ids, although the channel is FIFO");
+        }
+        snapshots.participant().messageArrived(peer, entry, carried);
+      }
+      case MARKER -> {
+        requireChannel(peer);
+        snapshots
+            .participant()
+            .markerArrived(peer, entry.getNumber(), WireMessages.marker(entry.getMarker()));
+      }
+      case REPORT -> snapshots.initiator().reportArrived(peer.name(), entry.getReport(), now);
+      case DECISION -> snapshots.participant().decisionArrived(peer, entry.getDecision());
+      case RESTORE_PREPARE ->
+          snapshots.restores().prepareArrived(peer, entry.getRestorePrepare(), now);
+      case RESTORE_VOTE -> snapshots.restores().voteArrived(peer, entry.getRestoreVote());
+      case RESTORE_ABORT -> snapshots.restores().abortArrived(peer, entry.getRestoreAbort());
+      case KEYED_REQUEST -> snapshots.fetcher().requestArrived(peer, entry.getKeyedRequest());
+      case KEYED_PIECE -> snapshots.fetcher().pieceArrived(peer, entry.getKeyedPiece());
+      case CONTENT_NOT_SET -> throw new MalformedException("an entry without content");
+    }
+  }
+
+  private void requireChannel(Peer peer) throws MalformedException {
+    if (!context.topology().connects(peer.index(), context.self())) {
+      throw new MalformedException("there is no channel from " + peer.name());
+    }
   }
 }

@@ -8,6 +8,8 @@ import cutline.core.SnapshotMachine;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.Sender;
+import cutline.runtime.application.ApplicationInvoker;
+import cutline.runtime.application.Transactions;
 import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.WireMessages;
@@ -19,6 +21,7 @@ import cutline.runtime.listener.PeerStatus;
 import cutline.runtime.listener.ProcessEvent;
 import cutline.runtime.listener.TaggedId;
 import cutline.runtime.process.NodeContext;
+import cutline.runtime.snapshot.SnapshotProtocols;
 import cutline.runtime.store.StoreKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +32,6 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +41,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeAccess<S, M> implements Sender<M> {
 
-  private final Supplier<Components<S, M>> components;
+  private final Engine<S, M> engine;
 
-  NodeAccess(Supplier<Components<S, M>> components) {
-    this.components = components;
+  NodeAccess(Engine<S, M> engine) {
+    this.engine = engine;
+  }
+
+  private ApplicationInvoker<S, M> invoker() {
+    return transactions().invoker();
+  }
+
+  private Transactions<S, M> transactions() {
+    return engine.epoch().transactions();
+  }
+
+  private SnapshotProtocols<S, M> snapshots() {
+    return engine.epoch().snapshots();
   }
 
   /**
@@ -56,9 +70,9 @@ public final class NodeAccess<S, M> implements Sender<M> {
   public Initiation initiate(String request, Duration timeout) {
     Objects.requireNonNull(request, "a snapshot needs a request id");
     try {
-      return components.get().initiator().initiate(request, timeout, settle(timeout));
+      return snapshots().initiator().initiate(request, timeout, begin(timeout));
     } catch (AssertionError e) {
-      throw components.get().invoker().remember(e);
+      throw invoker().remember(e);
     }
   }
 
@@ -69,7 +83,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * @param request the request id
    */
   public void cancel(String request) {
-    components.get().initiator().cancel(request);
+    snapshots().initiator().cancel(request);
   }
 
   /**
@@ -96,35 +110,35 @@ public final class NodeAccess<S, M> implements Sender<M> {
       throw new IllegalArgumentException("a restore needs a request id");
     }
     try {
-      components.get().restores().begin(request, snapshot, tag, timeout, settle(timeout));
+      snapshots().restores().begin(request, snapshot, tag, timeout, begin(timeout));
     } catch (AssertionError e) {
-      throw components.get().invoker().remember(e);
+      throw invoker().remember(e);
     }
   }
 
   /** Returns how long a snapshot or restore with this timeout may take if messages are delayed. */
   public Duration totalTimeout(Duration timeout) {
-    return components.get().context().totalTimeout(timeout);
+    return engine.context().totalTimeout(timeout);
   }
 
   /** Returns the snapshot that this process has agreed to restore; empty if none is pending. */
   public Optional<SnapshotId> restoring() {
-    return Optional.ofNullable(components.get().context().status().restoring());
+    return Optional.ofNullable(engine.context().status().restoring());
   }
 
   /** Returns how many times the system has been restored. */
   public long epoch() {
-    return components.get().local().epoch();
+    return engine.epoch().local().epoch();
   }
 
   /** Returns the snapshot that the current epoch started from; empty in epoch 0. */
   public Optional<SnapshotId> restored() {
-    return Optional.ofNullable(components.get().local().restored());
+    return Optional.ofNullable(engine.epoch().local().restored());
   }
 
   /** Returns this process's part of a snapshot; empty if it is unfinished or no longer stored. */
   public Optional<LocalSnapshot<S, M>> part(SnapshotId id) {
-    return components.get().snapshots().part(id);
+    return snapshots().participant().part(id);
   }
 
   /**
@@ -137,17 +151,17 @@ public final class NodeAccess<S, M> implements Sender<M> {
    */
   public void fetchKeyedState(
       SnapshotId id, Duration timeout, CompletableFuture<SortedMap<String, ByteString>> result) {
-    components.get().fetcher().begin(id, timeout, settle(timeout), result);
+    snapshots().fetcher().begin(id, timeout, begin(timeout), result);
   }
 
   /** Returns the complete snapshots that this process can restore, sorted by id. */
   public List<TaggedId> restorable() {
-    return components.get().snapshots().restorable();
+    return snapshots().participant().restorable();
   }
 
   /** Returns the message at the head of each blocked channel, sorted by sender. */
   public List<BlockedMessage<M>> blockedMessages() {
-    return components.get().undelivered().list();
+    return transactions().undelivered().list();
   }
 
   /**
@@ -169,19 +183,18 @@ public final class NodeAccess<S, M> implements Sender<M> {
   }
 
   private void unblock(Consumer<UndeliveredMessages<M>> action) {
-    Components<S, M> current = components.get();
     try {
-      current.invoker().settle();
-      action.accept(current.undelivered());
-      current.invoker().settle();
+      invoker().savepoint();
+      action.accept(transactions().undelivered());
+      invoker().savepoint();
     } catch (AssertionError e) {
-      throw components.get().invoker().remember(e);
+      throw invoker().remember(e);
     }
   }
 
   /** Returns the keys of the timers that have stopped or hung a process, each with the reason. */
   public SortedMap<String, String> blockedTimers() {
-    return components.get().timers().blocked();
+    return transactions().timers().blocked();
   }
 
   /**
@@ -190,21 +203,20 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * @throws EngineRefusedException if there is no such timer
    */
   public void retryTimer(String key) {
-    components.get().timers().retry(key);
+    transactions().timers().retry(key);
   }
 
-  /** Returns the peers that must vouch for this process's store before it confirms a request. */
+  /** Returns the peers that must verify this process's store before it confirms a request. */
   public List<String> awaitedPeers() {
-    return components.get().trust().standing().awaited();
+    return engine.awaitedPeers();
   }
 
   /** Returns the snapshots whose results this process doesn't know yet. */
   public List<OpenSnapshot> openSnapshots() {
-    Components<S, M> current = components.get();
-    SnapshotMachine<?> machine = current.machine();
+    SnapshotMachine<?> machine = engine.epoch().machine();
     return machine.undecided().stream()
         .map(id ->
-            new OpenSnapshot(id, machine.closedChannels(id), current.initiator().reported(id)))
+            new OpenSnapshot(id, machine.closedChannels(id), snapshots().initiator().reported(id)))
         .toList();
   }
 
@@ -216,7 +228,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    *     the observer
    */
   public void observe(@Nullable Consumer<ProcessEvent<S, M>> by) {
-    components.get().events().observe(by);
+    engine.context().watcher().set(by);
   }
 
   /**
@@ -224,21 +236,21 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * StoredProcess#storedValue} can read the value. An exception doesn't undo this, so call it last.
    */
   public void store(String key, byte[] value) {
-    components.get().context().store().put(StoreKey.KEPT.key(key), value);
+    engine.context().store().put(StoreKey.KEPT.key(key), value);
   }
 
   /** Returns the other processes, sorted by name. */
   public List<PeerStatus> peers() {
-    Components<S, M> current = components.get();
-    return current.peers().list().stream()
+    Epoch<S, M> epoch = engine.epoch();
+    return epoch.peers().list().stream()
         .map(peer ->
             new PeerStatus(
                 peer.name(),
                 peer.isConnected(),
                 peer.incarnation() != null,
-                current.machine().sentTo(peer.index()),
-                current.machine().receivedFrom(peer.index()),
-                current.undelivered().count(peer.name())))
+                epoch.machine().sentTo(peer.index()),
+                epoch.machine().receivedFrom(peer.index()),
+                transactions().undelivered().count(peer.name())))
         .toList();
   }
 
@@ -251,7 +263,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
     try {
       for (byte[] frame : peer(to).backlogInMemory()) {
         byte[] message = WireMessages.parse(frame).getEntry().getMessage().toByteArray();
-        messages.add(components.get().context().codec().decodeMessage(message));
+        messages.add(engine.context().codec().decodeMessage(message));
       }
       return messages;
     } catch (MalformedException e) {
@@ -259,47 +271,50 @@ public final class NodeAccess<S, M> implements Sender<M> {
     }
   }
 
-  /** Checks a timeout, keeps the current call's changes, and returns the current time. */
-  private long settle(Duration timeout) {
+  /**
+   * Prepares an operation that an exception can't undo. Checks its timeout, keeps the current
+   * call's changes so far, and returns the current time.
+   */
+  private long begin(Duration timeout) {
     if (timeout.isNegative() || timeout.compareTo(NodeContext.MAX_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
           "the timeout must be between zero and one day, not " + timeout);
     }
-    components.get().invoker().settle();
-    return components.get().context().step().now();
+    invoker().savepoint();
+    return engine.context().step().now();
   }
 
   Peer peer(String name) {
-    return components.get().peers().get(name);
+    return engine.epoch().peers().get(name);
   }
 
   @Override
   public void send(String to, M message) {
-    components.get().invoker().send(to, message);
+    invoker().send(to, message);
   }
 
   @Override
   public boolean isConnected(String to) {
-    return components.get().invoker().isConnected(to);
+    return invoker().isConnected(to);
   }
 
   @Override
   public int inTransit(String to) {
-    return components.get().invoker().inTransit(to);
+    return invoker().inTransit(to);
   }
 
   @Override
   public int unacknowledged(String to) {
-    return components.get().invoker().unacknowledged(to);
+    return invoker().unacknowledged(to);
   }
 
   @Override
   public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
-    return components.get().invoker().keyedState(name, type);
+    return invoker().keyedState(name, type);
   }
 
   @Override
   public void afterCommit(Runnable action) {
-    components.get().invoker().afterCommit(action);
+    invoker().afterCommit(action);
   }
 }

@@ -7,6 +7,8 @@ import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.store.Store;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +45,7 @@ public final class Watchdog implements AutoCloseable {
   private volatile @Nullable Activity silenced;
   private @Nullable Activity lastSeen;
   private long sameLooks;
+  private final Set<Class<?>> reportedFailures = new HashSet<>();
 
   /** Starts the pulse to the store, which a process needs even while it loads its state. */
   public Watchdog(String name, Store store, Duration hangTimeout, System.Logger log) {
@@ -77,12 +80,11 @@ public final class Watchdog implements AutoCloseable {
   }
 
   /**
-   * Adds the pulse to the peers. Call this before the engine's first step.
+   * Starts the heartbeat to the engine's peers.
    *
    * @param onLoss is told why, if a hung process finds that it can no longer use its store
    */
   public void attach(Engine<?, ?> watched, Consumer<String> onLoss) {
-    watched.mailbox().pulses().turnOn();
     stop = onLoss;
     engine = watched;
   }
@@ -119,7 +121,23 @@ public final class Watchdog implements AutoCloseable {
     } catch (Store.StoreException e) {
       stop.accept(name + " stops: " + e.getMessage());
     } catch (RuntimeException | OutOfMemoryError e) {
-      // The log or the heap has failed. The next look tries again, so that the pulse doesn't end.
+      reportFailure(e);
+    }
+  }
+
+  /**
+   * A check can fail if the heap is full, or because of a bug. If we let the exception through, the
+   * executor would end the heartbeat, and a standby would replace a healthy process. So we log each
+   * kind of failure once, and the next check tries again.
+   */
+  private void reportFailure(Throwable failure) {
+    try {
+      if (!reportedFailures.contains(failure.getClass())) {
+        log.log(Level.ERROR, "the watchdog of " + name + " has failed, and tries again", failure);
+        reportedFailures.add(failure.getClass());
+      }
+    } catch (RuntimeException | OutOfMemoryError logFailure) {
+      // The log doesn't work either. If the failure comes again, so does this attempt to log it.
     }
   }
 
@@ -167,9 +185,9 @@ public final class Watchdog implements AutoCloseable {
 
   private void watchPeers(Engine<?, ?> watched) {
     if (!isSilent()) {
-      watched.mailbox().pulses().send();
+      watched.mailbox().heartbeats().send();
     }
-    for (String address : watched.mailbox().pulses().closeSilent()) {
+    for (String address : watched.mailbox().heartbeats().closeSilent()) {
       log.log(
           Level.WARNING,
           "%s closes the connection to %s, which is silent".formatted(name, address));
@@ -200,7 +218,7 @@ public final class Watchdog implements AutoCloseable {
   private void note(Activity activity, String reason) throws Store.StoreException {
     Engine<?, ?> watched = engine;
     if (watched != null) {
-      watched.store().commitNote(activity, reason);
+      watched.store().commitPoisonRecord(activity, reason);
     }
   }
 

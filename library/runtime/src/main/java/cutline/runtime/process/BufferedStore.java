@@ -89,12 +89,12 @@ public final class BufferedStore {
     await(store::checkOwner);
   }
 
-  public boolean isInPlace() {
-    return store.isInPlace();
+  public boolean isAtRecordedLocation() {
+    return store.isAtRecordedLocation();
   }
 
-  public void recordPlace() throws Store.StoreException {
-    await(store::recordPlace);
+  public void recordLocation() throws Store.StoreException {
+    await(store::recordLocation);
   }
 
   public String howToTrust() {
@@ -134,14 +134,15 @@ public final class BufferedStore {
    * Commits a note about an activity's trigger, without any of the step's changes. Any thread may
    * call this. If the activity ends after all, the next commit deletes the note.
    */
-  public void commitNote(Progress.Activity activity, String reason) throws Store.StoreException {
+  public void commitPoisonRecord(Progress.Activity activity, String reason)
+      throws Store.StoreException {
     Trigger trigger = activity.trigger();
     synchronized (notes) {
       if (trigger != null && progress.current() == activity) {
         Batch note = new Batch();
-        note.put(trigger.noteKey(), reason.getBytes(StandardCharsets.UTF_8));
+        note.put(trigger.poisonKey(), reason.getBytes(StandardCharsets.UTF_8));
         store.commit(note);
-        notes.add(trigger.noteKey());
+        notes.add(trigger.poisonKey());
       }
     }
   }

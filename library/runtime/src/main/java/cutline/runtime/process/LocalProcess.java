@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class LocalProcess {
 
   /** More starts than a store that has lost some is likely to have lost. */
-  private static final int LOST_STARTS = 1_000;
+  private static final int LOST_INCARNATIONS = 1_000;
 
   private final NodeContext<?, ?> context;
   private final BufferedStore store;
@@ -42,8 +42,8 @@ public final class LocalProcess {
     } else {
       stored = stored.toBuilder().setSystem(context.config().system()).setBlank(true).build();
     }
-    membership = new Membership(context, isBlank());
-    if (!context.config().mayGrow() || context.topology().size() == 1) {
+    membership = new Membership(context, isUninitialized());
+    if (!context.config().isLibrary() || context.topology().size() == 1) {
       stored = stored.toBuilder().clearBlank().build();
     }
   }
@@ -56,7 +56,7 @@ public final class LocalProcess {
   private void requireSameProcess() throws Store.StoreException {
     NodeConfig config = context.config();
     boolean isSameSystem =
-        config.mayGrow()
+        config.isLibrary()
             ? SystemName.differOnlyInOrigin(system(), config.system())
             : system().equals(config.system());
     if (!isSameSystem || !stored.getName().equals(config.name())) {
@@ -78,7 +78,7 @@ public final class LocalProcess {
    * Returns whether this process began with no state of its own, and has never been connected to a
    * peer. Such a process may still correct its peers, and {@link #join} a running system.
    */
-  public boolean isBlank() {
+  public boolean isUninitialized() {
     return stored.getBlank();
   }
 
@@ -94,7 +94,7 @@ public final class LocalProcess {
   }
 
   public void connected() {
-    if (isBlank()) {
+    if (isUninitialized()) {
       stored = stored.toBuilder().clearBlank().build();
       save(lastSnapshot());
     }
@@ -106,8 +106,8 @@ public final class LocalProcess {
   }
 
   /** Makes this incarnation later than any that the store has lost, but a peer may remember. */
-  public void skipLostStarts() {
-    stored = stored.toBuilder().setIncarnation(stored.getIncarnation() + LOST_STARTS).build();
+  public void skipLostIncarnations() {
+    stored = stored.toBuilder().setIncarnation(stored.getIncarnation() + LOST_INCARNATIONS).build();
   }
 
   public void save(long lastSnapshot) {

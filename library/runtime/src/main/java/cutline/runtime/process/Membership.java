@@ -39,9 +39,9 @@ public final class Membership {
   /**
    * Compares the configured processes with the stored ones, and accepts or refuses the change.
    *
-   * @param isBlank see {@link LocalProcess#isBlank}
+   * @param isUninitialized see {@link LocalProcess#isUninitialized}
    */
-  Membership(NodeContext<?, ?> context, boolean isBlank) throws Store.StoreException {
+  Membership(NodeContext<?, ?> context, boolean isUninitialized) throws Store.StoreException {
     this.context = context;
     this.store = context.store();
     SavedTopology stored = store.get(StoreKey.TOPOLOGY.key(), SavedTopology.parser());
@@ -49,10 +49,10 @@ public final class Membership {
     if (stored.getProcessesCount() == 0) {
       isChanged = true;
     } else if (!stored.equals(configured())) {
-      if (!context.config().mayGrow()) {
+      if (!context.config().isLibrary()) {
         throw otherTopology(stored);
       }
-      change(stored.getProcessesList(), isBlank && !store.isInPlace());
+      change(stored.getProcessesList(), isUninitialized && !store.isAtRecordedLocation());
     }
   }
 
@@ -68,7 +68,10 @@ public final class Membership {
     isChanged = true;
   }
 
-  /** Adds the change, if any, to the next commit, which must also have the {@link Starts}. */
+  /**
+   * Adds the change, if any, to the next commit, which must also have the {@link
+   * IncarnationHistory}.
+   */
   public void save() {
     if (isChanged) {
       store.put(StoreKey.TOPOLOGY.key(), configured());
@@ -84,7 +87,8 @@ public final class Membership {
     SavedPeer peer = store.get(StoreKey.PEER.key(name), SavedPeer.parser());
     if (!peer.getOutdatedReason().isEmpty()) {
       throw missing(name, "knows that this store isn't the newest");
-    } else if (!isCorrection && (!added.contains(name) || Starts.mayHaveMet(store, name))) {
+    } else if (!isCorrection
+        && (!added.contains(name) || IncarnationHistory.mayHaveMet(store, name))) {
       throw missing(name, "is part of the system");
     } else if (peer.getMessagesSent() > 0) {
       throw missing(name, "has messages waiting for it here");

@@ -6,26 +6,33 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.Progress;
 import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.listener.NodeListener;
+import cutline.runtime.listener.ProcessEvent;
 import cutline.runtime.listener.ProcessObserver;
 import cutline.runtime.listener.Warning;
 import cutline.runtime.process.status.CallAdmission;
 import cutline.runtime.process.status.Status;
 import cutline.runtime.store.Store;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects that all parts of a process share.
+ * The objects that all parts of a process share. They last as long as the process.
  *
  * @param self the index of this process in the topology
+ * @param nonce a random number that tells this start from every other, even on a copy of the store
+ * @param watcher a temporary second observer, which the bank sets while a controller follows it
  */
 public record NodeContext<S, M>(
     NodeConfig config,
     int self,
+    long nonce,
     EngineApplication<S, M> application,
     MessageCodec<S, M> codec,
     NodeListener<S, M> listener,
     @Nullable ProcessObserver<S, M> observer,
+    AtomicReference<@Nullable Consumer<ProcessEvent<S, M>>> watcher,
     Progress progress,
     BufferedStore store,
     Step step,
@@ -49,10 +56,12 @@ public record NodeContext<S, M>(
     return new NodeContext<>(
         config,
         config.topology().index(config.name()),
+        config.random().getAsLong(),
         application,
         codec,
         listener,
         listener.observer(),
+        new AtomicReference<>(),
         progress,
         new BufferedStore(store, progress),
         new Step(now),

@@ -59,9 +59,6 @@ public final class Initiator<S, M> implements Timed {
   private final PeerSet peers;
   private final SnapshotParticipant<S, M> snapshots;
 
-  /** Drawn at each start. No id repeats before the next start, so one number can tag them all. */
-  private final long nonce;
-
   private final Map<SnapshotId, Undecided<S, M>> undecided = new LinkedHashMap<>();
   private long saveAt;
 
@@ -89,19 +86,19 @@ public final class Initiator<S, M> implements Timed {
     }
   }
 
-  public Initiator(
+  Initiator(
       NodeContext<S, M> context,
       LocalProcess local,
       PeerSet peers,
-      SnapshotParticipant<S, M> snapshots,
-      long nonce) {
-    this.nonce = nonce;
+      SnapshotParticipant<S, M> snapshots)
+      throws Store.StoreException {
     this.context = context;
     this.limits = context.config().snapshots();
     this.store = context.store();
     this.local = local;
     this.peers = peers;
     this.snapshots = snapshots;
+    load(context.step().now());
   }
 
   public Initiation initiate(String request, Duration timeout, long now) {
@@ -217,7 +214,7 @@ public final class Initiator<S, M> implements Timed {
   }
 
   /** No snapshot continues across a change of the peers. Call this before any entry arrives. */
-  public void endSnapshotsOfOtherProcesses(long now) {
+  void endSnapshotsOfOtherProcesses(long now) {
     String reason =
         "%s was restarted with other peers: its system now consists of %s"
             .formatted(context.name(), String.join(", ", context.topology().names()));
@@ -232,7 +229,7 @@ public final class Initiator<S, M> implements Timed {
   }
 
   /** See {@link SnapshotParticipant#abandonIfLarge}. */
-  public void abortIfLarge(long now) {
+  void abortIfLarge(long now) {
     if (reportBytes() > limits.reportBytes() / 8) {
       abortAll(context.name() + " was restarted while it assembled large reports", now);
     }
@@ -344,7 +341,8 @@ public final class Initiator<S, M> implements Timed {
         "a complete snapshot has the state of every process");
     Undecided<S, M> snapshot = Objects.requireNonNull(undecided.remove(id));
     String request = snapshot.request();
-    int tag = result.isComplete() ? Long.hashCode(nonce) : 0;
+    // No id repeats before the next start, so the start's nonce can tag all of its snapshots.
+    int tag = result.isComplete() ? Long.hashCode(context.nonce()) : 0;
     DecidedSnapshot<S, M> decision =
         new DecidedSnapshot<>(result, Duration.ofNanos(now - snapshot.startedAt()), tag);
     Decision wired = WireMessages.decision(id, result).toBuilder().setTag(tag).build();
@@ -397,7 +395,7 @@ public final class Initiator<S, M> implements Timed {
     }
   }
 
-  public void load(long now) throws Store.StoreException {
+  private void load(long now) throws Store.StoreException {
     peers.forEach(peer -> peer.missesEarlierDecisions(local.lastSnapshot()));
     // Sorted by id, not by key, so that the oldest snapshot is forgotten first.
     SortedMap<SnapshotId, SavedInitiation> all = new TreeMap<>();

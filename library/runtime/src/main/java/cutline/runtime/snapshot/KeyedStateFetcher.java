@@ -224,7 +224,7 @@ public final class KeyedStateFetcher implements Timed {
     if (peer.isConnected() && peer.session() != awaited.session) {
       awaited.session = peer.session();
       awaited.arrived.clear();
-      peer.signal(Entry.newBuilder().setKeyedRequest(request));
+      peer.sendUnlogged(Entry.newBuilder().setKeyedRequest(request));
     }
   }
 
@@ -236,7 +236,7 @@ public final class KeyedStateFetcher implements Timed {
       answer(
           next.id(),
           next.request(),
-          piece -> next.peer().signal(Entry.newBuilder().setKeyedPiece(piece)));
+          piece -> next.peer().sendUnlogged(Entry.newBuilder().setKeyedPiece(piece)));
     }
     if (fetches.isEmpty()) {
       return;

@@ -33,7 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -65,8 +64,8 @@ import org.jspecify.annotations.Nullable;
  * the member holds on to its part of the snapshot, and refuses to send new messages, which the
  * restore would undo. It still handles those that arrive, and may reply to them.
  *
- * <p>The request, the votes and the abort {@linkplain Peer#signal bypass the outbox}, so that no
- * backlog holds them up. They can therefore be lost, so their senders repeat them on each new
+ * <p>The request, the votes and the abort {@linkplain Peer#sendUnlogged bypass the outbox}, so that
+ * no backlog holds them up. They can therefore be lost, so their senders repeat them on each new
  * connection. A crash leaves this behind:
  *
  * <ul>
@@ -131,18 +130,23 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
   /** The last attempt that this process has aborted, if any. */
   private @Nullable Attempt aborted;
 
-  /**
-   * For each successful request, the latest time at which to report the success. The success is
-   * reported earlier if all processes have been restored.
-   */
-  private final Map<String, Long> successes = new TreeMap<>();
+  private final Map<String, Long> successes;
 
-  public RestoreProtocol(
+  /**
+   * Continues the restore that was undecided when the process stopped, if any.
+   *
+   * @param successes for each request that has succeeded, the latest time at which to report that.
+   *     It is reported earlier once all processes have been restored. That happens in the next
+   *     epoch, so this map must outlast this object
+   */
+  RestoreProtocol(
       NodeContext<?, ?> context,
       LocalProcess local,
       PeerSet peers,
       SnapshotParticipant<?, ?> snapshots,
-      Initiator<?, ?> initiator) {
+      Initiator<?, ?> initiator,
+      @Nullable Attempt pending,
+      Map<String, Long> successes) {
     this.context = context;
     this.store = context.store();
     this.local = local;
@@ -150,6 +154,14 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     this.snapshots = snapshots;
     this.parts = snapshots.parts();
     this.initiator = initiator;
+    this.successes = successes;
+    context.status().setRestoring(null);
+    if (pending != null) {
+      become(new State.Prepared(pending));
+      if (pending.coordinator().equals(context.name())) {
+        abort(pending);
+      }
+    }
   }
 
   /** Must be used for all changes to {@link #state}, so that a prepared restore is always saved. */
@@ -213,20 +225,18 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     };
   }
 
-  public void load() throws Store.StoreException {
-    context.status().setRestoring(null);
+  /** Returns the undecided restore in the store, if any. */
+  static @Nullable Attempt storedAttempt(BufferedStore store) throws Store.StoreException {
+    List<Attempt> found = new ArrayList<>();
     store.read(
         StoreKey.RESTORE.key(),
         SavedRestore.parser(),
         (key, saved) -> {
           SnapshotId snapshot = SnapshotIds.decode(saved.getSnapshot());
-          Attempt found =
-              new Attempt(saved.getAttempt(), saved.getEpoch(), snapshot, saved.getCoordinator());
-          become(new State.Prepared(found));
-          if (found.coordinator().equals(context.name())) {
-            abort(found);
-          }
+          found.add(
+              new Attempt(saved.getAttempt(), saved.getEpoch(), snapshot, saved.getCoordinator()));
         });
+    return found.isEmpty() ? null : found.getFirst();
   }
 
   public State.@Nullable Decided decision() {
@@ -243,8 +253,8 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     return state instanceof State.Decided;
   }
 
-  public void takeOver(RestoreProtocol before, State.Decided decision) {
-    successes.putAll(before.successes);
+  /** Notes that the new epoch is durable, so that the coordinator will report its success. */
+  public void succeeded(State.Decided decision) {
     if (!decision.request().isEmpty()) {
       successes.put(decision.request(), decision.deadline());
     }
@@ -307,7 +317,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     Attempt attempt = new Attempt(id, local.epoch() + 1, snapshot, context.name());
     become(new State.Coordinating(attempt, request, deadline, new TreeSet<>()));
     initiator.abortAll(snapshot, now);
-    peers.forEach(peer -> peer.signal(prepareOf(attempt)));
+    peers.forEach(peer -> peer.sendUnlogged(prepareOf(attempt)));
     decideIfAllAreReady();
   }
 
@@ -316,13 +326,13 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
   public void connected(Peer peer, Hello hello) {
     snapshots.decideEarlierEpochs(peer.name(), hello.getCompleteList());
     if (aborted != null) {
-      peer.signal(abortOf(aborted.id()));
+      peer.sendUnlogged(abortOf(aborted.id()));
     }
     if (state instanceof State.Coordinating mine) {
-      peer.signal(prepareOf(mine.attempt()));
+      peer.sendUnlogged(prepareOf(mine.attempt()));
     } else if (state instanceof State.Prepared(Attempt attempt)
         && attempt.coordinator().equals(peer.name())) {
-      peer.signal(voteOn(attempt.id(), ""));
+      peer.sendUnlogged(voteOn(attempt.id(), ""));
     }
   }
 
@@ -331,7 +341,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     boolean isReady = vote.getReason().isEmpty();
     if (current == null || !current.id().equals(vote.getAttempt())) {
       if (isReady && isAttemptOf(context.name(), vote.getAttempt())) {
-        peer.signal(abortOf(vote.getAttempt()));
+        peer.sendUnlogged(abortOf(vote.getAttempt()));
       }
     } else if (state instanceof State.Coordinating mine) {
       if (isReady) {
@@ -356,7 +366,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
 
   private void abort(Attempt attempt) {
     aborted = attempt;
-    peers.forEach(peer -> peer.signal(abortOf(attempt.id())));
+    peers.forEach(peer -> peer.sendUnlogged(abortOf(attempt.id())));
     become(new State.Idle());
   }
 
@@ -470,7 +480,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
         ended(wanted.request(), Status.inProgress(snapshot));
       }
     }
-    peer.signal(voteOn(prepare.getAttempt(), reason == null ? "" : Untrusted.line(reason)));
+    peer.sendUnlogged(voteOn(prepare.getAttempt(), reason == null ? "" : Untrusted.line(reason)));
   }
 
   private static boolean isAttemptOf(String coordinator, String id) {

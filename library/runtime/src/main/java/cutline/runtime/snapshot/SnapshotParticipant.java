@@ -12,8 +12,8 @@ import cutline.core.SnapshotMachine;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.SnapshotLimits;
-import cutline.runtime.application.ApplicationInvoker;
 import cutline.runtime.application.CommittedEventReporter;
+import cutline.runtime.application.Transactions;
 import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
@@ -52,8 +52,7 @@ import org.jspecify.annotations.Nullable;
  * and then queries and storage.
  *
  * <p>The algorithm stands between the channels and the application: it sees each message before the
- * application does, and counts each one that the application sends. So this class creates the
- * machine, and then the application's side on top of it.
+ * application does, and counts each one that the application sends.
  */
 public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M>>, Timed {
 
@@ -74,7 +73,6 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   private final KeyedState keyed;
   private final Cuts cuts;
   private final SnapshotMachine<ArrivedMessage<M>> machine;
-  private final ApplicationInvoker<S, M> invoker;
   private final PartRecorder<S, M> recorder;
   private final UndeliveredMessages<M> undelivered;
   private final List<ReportFragment> ownReports = new ArrayList<>();
@@ -84,19 +82,26 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   private long checkReadingsAt = AT_ONCE;
 
-  public SnapshotParticipant(
+  /**
+   * Loads the machine and the stored parts, and drops the cuts that no snapshot needs.
+   *
+   * @param pending the restore that was undecided when the process stopped, if any. If this process
+   *     has promised to take part, it must keep that snapshot, however old it is
+   */
+  SnapshotParticipant(
       NodeContext<S, M> context,
       LocalProcess local,
       PeerSet peers,
-      CommittedEventReporter<S, M> events,
-      KeyedState keyed)
+      KeyedState keyed,
+      Transactions<S, M> transactions,
+      RestoreProtocol.@Nullable Attempt pending)
       throws Store.StoreException {
     this.context = context;
     this.limits = context.config().snapshots();
     this.saved =
         new SnapshotMachineStore(context.store(), context.topology(), local.membership().added());
     this.peers = peers;
-    this.events = events;
+    this.events = transactions.events();
     this.keyed = keyed;
     this.cuts = keyed.cuts();
     this.machine =
@@ -106,17 +111,16 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             context.config().limits(),
             context.listener().effects(this),
             saved.load(local.lastSnapshot()));
-    this.invoker = new ApplicationInvoker<>(context, peers, machine, events, keyed);
     this.recorder = new PartRecorder<>(context, local.membership().added());
-    this.undelivered = new UndeliveredMessages<>(context, invoker, events);
-  }
-
-  public ApplicationInvoker<S, M> invoker() {
-    return invoker;
-  }
-
-  public UndeliveredMessages<M> undelivered() {
-    return undelivered;
+    this.undelivered = transactions.undelivered();
+    if (pending != null && !pending.coordinator().equals(context.name())) {
+      pin(pending.snapshot());
+    }
+    machine.undecided().stream()
+        .filter(id -> !machine.isFinished(id))
+        .forEach(this::expectDecision);
+    recorder.load(machine);
+    cuts.update(recorder::useOfCut);
   }
 
   public SnapshotMachine<ArrivedMessage<M>> machine() {
@@ -301,7 +305,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
       fragments.forEach(each -> initiator.append(Entry.newBuilder().setReport(each)));
       if (report.hasFailed() && initiator.isBacklogFull()) {
         // Otherwise, the initiator would record the whole backlog before it learns of the failure.
-        initiator.signal(Entry.newBuilder().setReport(fragments.getFirst()));
+        initiator.sendUnlogged(Entry.newBuilder().setReport(fragments.getFirst()));
       }
     }
   }
@@ -374,6 +378,10 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   @Override
   public long dueAt(long now) {
+    return Math.min(nextGiveUp(), keyed.hasReadings() ? checkReadingsAt : NEVER);
+  }
+
+  private long nextGiveUp() {
     return givesUpAt.isEmpty() ? NEVER : givesUpAt.firstEntry().getValue();
   }
 
@@ -384,7 +392,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
       checkReadingsAt = now + READING_CHECK_INTERVAL;
       keyed.closeIdleReadings();
     }
-    while (dueAt(now) <= now) {
+    while (nextGiveUp() <= now) {
       SnapshotId id = givesUpAt.pollFirstEntry().getKey();
       RecordingState recording = machine.recording(id);
       if (recording != null && !recording.failed()) {
@@ -461,14 +469,6 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   public void save() {
     recorder.save();
     saved.save(machine);
-  }
-
-  public void load() throws Store.StoreException {
-    machine.undecided().stream()
-        .filter(id -> !machine.isFinished(id))
-        .forEach(this::expectDecision);
-    recorder.load(machine);
-    cuts.update(recorder::useOfCut);
   }
 
   /** Returns the undecided snapshots that this process had joined before its peers changed. */

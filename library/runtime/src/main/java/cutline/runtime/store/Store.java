@@ -29,20 +29,21 @@ public interface Store extends AutoCloseable {
   default void checkOwner() throws StoreException {}
 
   /**
-   * Returns whether the store, when it was opened, was still where {@link #recordPlace} had last
+   * Returns whether the store, when it was opened, was still where {@link #recordLocation} had last
    * found it. A new, copied, reloaded or promoted store isn't, so a newer one may exist elsewhere.
    * A store that promises no durability is always in its place.
    */
-  default boolean isInPlace() {
+  default boolean isAtRecordedLocation() {
     return true;
   }
 
   /** Records durably that the store belongs where it is now, because its peers have vouched. */
-  default void recordPlace() throws StoreException {}
+  default void recordLocation() throws StoreException {}
 
   /**
-   * Returns what an operator does to this store so that it counts as {@linkplain #isInPlace in its
-   * place} at its next start, as an instruction such as "create the file ...".
+   * Returns what an operator does to this store so that it counts as {@linkplain
+   * #isAtRecordedLocation in its place} at its next start, as an instruction such as "create the
+   * file ...".
    */
   default String howToTrust() {
     return "";

@@ -35,7 +35,7 @@ public enum StoreKey {
   /** While a restore changes the keyed state: its snapshot; empty if that had no keyed entries. */
   ROLLBACK("rollback", OnRestore.REWRITE),
   /** The timers that have stopped or hung a process, by key. */
-  TIMER_NOTE("timer note ", OnRestore.KEEP),
+  POISON_TIMER("timer note ", OnRestore.KEEP),
 
   /** What each peer has sent and received. A restore keeps only its incarnation and objection. */
   PEER("peer ", OnRestore.DELETE),
@@ -47,7 +47,7 @@ public enum StoreKey {
    */
   REPLAY("replay", OnRestore.DELETE),
   /** The messages that have stopped or hung a process, by number and sender. */
-  MESSAGE_NOTE("message note ", OnRestore.DELETE),
+  POISON_MESSAGE("message note ", OnRestore.DELETE),
 
   /** The algorithm's state for each undecided snapshot. */
   RECORDING("recording ", OnRestore.DELETE),

@@ -17,25 +17,4 @@ public interface Timed {
 
   /** Does the work that is due, if any. This is called in every step. */
   void runDue(long now);
-
-  /** Combines parts into one, which runs them in this order. */
-  static Timed all(Timed... parts) {
-    return new Timed() {
-      @Override
-      public long dueAt(long now) {
-        long next = NEVER;
-        for (int i = 0; i < parts.length && next > now; i++) {
-          next = Math.min(next, parts[i].dueAt(now));
-        }
-        return next;
-      }
-
-      @Override
-      public void runDue(long now) {
-        for (Timed part : parts) {
-          part.runDue(now);
-        }
-      }
-    };
-  }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import cutline.core.SnapshotId;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.Sender;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.node.Purse.Coins;
@@ -63,8 +64,14 @@ class ApplicationTest {
       throws Store.StoreException {
     NodeConfig config = NodeUnderTest.config("A", 1);
     Engine<State, Coins> engine =
-        new Engine<>(config, clockwork, new PurseCodec(0), store, (_, _) -> {}, listener, 0);
-    engine.assumeVouchedFor();
+        new Engine<>(
+            config.with(Probes.SKIPPED),
+            clockwork,
+            new PurseCodec(0),
+            store,
+            (_, _) -> {},
+            listener,
+            0);
     engine.step(0);
     return engine;
   }

@@ -11,6 +11,7 @@ import cutline.core.SnapshotId;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.listener.BlockedMessage;
 import cutline.runtime.listener.ProcessEvent;
 import cutline.runtime.listener.ProcessObserver;
@@ -50,7 +51,7 @@ class BlockedChannelTest {
           }
         };
     return new NodeUnderTest(
-        CONFIG,
+        isObserved ? CONFIG : CONFIG.forLibrary(Probes.SKIPPED),
         store,
         isObserved ? observer : null,
         (_, from, _, _) -> {

@@ -233,7 +233,7 @@ class EndpointTest implements ControlConnection.Handler {
 
   @Test
   void aDialedProcessMustSayHelloFirst() {
-    Session session = new Session(new Answers(), new Mailbox(), "C", false);
+    Session session = new Session(new Answers(), new Mailbox(false), "C", false);
     for (Frame frame : List.of(PlayedPeer.coins(1, 1, 5), PlayedPeer.acknowledgement(1))) {
       assertThatThrownBy(() -> session.received(frame.toByteArray()))
           .isInstanceOf(MalformedException.class)

@@ -159,6 +159,20 @@ class FetchKeyedStateTest extends RestoreScene {
     assertThat(answer.getKeyedPiece().getFailed().isEmpty()).isEqualTo(pause == 1);
   }
 
+  @Test
+  void anIdleProcessWakesUpToEndAnAbandonedReading() {
+    SnapshotId id = cutNinePieces();
+    b.says(asks(id, "", 0));
+    a.act(() -> a.access().cancel("second"));
+    long end = a.now + Duration.ofSeconds(20).toNanos();
+    while (a.engine.nextStep() < end) {
+      a.after(Duration.ofNanos(Math.max(0, a.engine.nextStep() - a.now)));
+    }
+
+    Entry answer = b.says(asks(id, "book 0", 0)).entries().getLast();
+    assertThat(answer.getKeyedPiece().getFailed()).isNotEmpty();
+  }
+
   /** Each of the two pieces has 2 bytes. */
   @ParameterizedTest
   @ValueSource(ints = {3, 4})

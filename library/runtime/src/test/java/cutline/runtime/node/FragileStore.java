@@ -27,7 +27,7 @@ public final class FragileStore implements Store {
   private int crashAfter;
   private int failAt;
   private int commits;
-  private boolean isInPlace = true;
+  private boolean isAtRecordedLocation = true;
   private boolean hasAcceptedLoss;
   private Runnable onCommit = () -> {};
 
@@ -68,18 +68,18 @@ public final class FragileStore implements Store {
   /** Returns a copy that knows that it isn't in its place. */
   FragileStore moved() {
     FragileStore copy = copy();
-    copy.isInPlace = false;
+    copy.isAtRecordedLocation = false;
     return copy;
   }
 
   @Override
-  public boolean isInPlace() {
-    return isInPlace;
+  public boolean isAtRecordedLocation() {
+    return isAtRecordedLocation;
   }
 
   @Override
-  public void recordPlace() {
-    isInPlace = true;
+  public void recordLocation() {
+    isAtRecordedLocation = true;
   }
 
   /** Returns a copy for one start, at which an operator accepts that it lacks commits. */

@@ -26,12 +26,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Damages a running engine's fields, as a bug would, and expects an invariant to notice. */
 class InvariantsTest extends RestoreScene {
   /**
-   * Follows a path of fields and indexes from the engine's components. At its end, adds to a
-   * number, shifts an enum or empties a collection.
+   * Follows a path of fields and indexes from the engine's epoch. At its end, adds to a number,
+   * shifts an enum or empties a collection.
    */
   private void damage(String path, int change) throws ReflectiveOperationException {
     Object value = a.engine;
-    for (String name : ("components." + path.replace("B.", "peers.peers.0.")).split("\\.", -1)) {
+    for (String name : ("epoch." + path.replace("B.", "peers.peers.0.")).split("\\.", -1)) {
       value =
           switch (value) {
             case List<?> list -> list.get(Integer.parseInt(name));
@@ -96,7 +96,7 @@ class InvariantsTest extends RestoreScene {
     SnapshotId id = new SnapshotId("B", 1, 1);
     b.says(marker(3, id, 0));
     c.says(coins(4, 2, 7));
-    damage("snapshots.recorder.parts.1.encoded", 0);
+    damage("snapshots.participant.recorder.parts.1.encoded", 0);
     c.arrive(marker(5, id, 2));
 
     assertStopsBeforeItCommits("a report contains every recorded message");
@@ -106,7 +106,7 @@ class InvariantsTest extends RestoreScene {
   void aRestoreWithoutItsPartIsNeverDecided() throws Exception {
     a.restore("back", FIRST, TIMEOUT);
     b.says(vote(3, ATTEMPT, ""));
-    damage("snapshots.recorder.parts", 0);
+    damage("snapshots.participant.recorder.parts", 0);
     c.arrive(vote(4, ATTEMPT, ""));
 
     assertStopsBeforeItCommits("has its part");
@@ -155,20 +155,20 @@ class InvariantsTest extends RestoreScene {
     "B.outbox.messagesInFlight, 1, the window counts",
     "B.outbox.amounts.0.count, 1, the backlog counts",
     "B.received.base, 1, has no gaps",
-    "snapshots.machine.sent.1, -1, counts the messages in the log",
-    "snapshots.machine.sent.1, 9, counts the messages in the log",
-    "snapshots.machine.received.1, 9, counts only received messages",
-    "snapshots.machine.lastNumber, 1, records each of its snapshots",
-    "snapshots.recorder.parts, 0, a recording has a part",
-    "snapshots.recorder.parts.0.state, -1, until it is decided",
-    "snapshots.recorder.parts.0.state, -3, only finished parts",
-    "snapshots.recorder.parts.1.state, 1, its last channel closes",
-    "snapshots.recorder.parts.1.messages, -1, every message in flight",
-    "snapshots.givesUpAt, 0, has a deadline",
-    "initiator.undecided, 0, will decide",
-    "undelivered.queues, 0, has a message",
-    "undelivered.queues.0, 0, have queues",
-    "undelivered.lastPlace, -1, in order of arrival"
+    "snapshots.participant.machine.sent.1, -1, counts the messages in the log",
+    "snapshots.participant.machine.sent.1, 9, counts the messages in the log",
+    "snapshots.participant.machine.received.1, 9, counts only received messages",
+    "snapshots.participant.machine.lastNumber, 1, records each of its snapshots",
+    "snapshots.participant.recorder.parts, 0, a recording has a part",
+    "snapshots.participant.recorder.parts.0.state, -1, until it is decided",
+    "snapshots.participant.recorder.parts.0.state, -3, only finished parts",
+    "snapshots.participant.recorder.parts.1.state, 1, its last channel closes",
+    "snapshots.participant.recorder.parts.1.messages, -1, every message in flight",
+    "snapshots.participant.givesUpAt, 0, has a deadline",
+    "snapshots.initiator.undecided, 0, will decide",
+    "transactions.undelivered.queues, 0, has a message",
+    "transactions.undelivered.queues.0, 0, have queues",
+    "transactions.undelivered.lastPlace, -1, in order of arrival"
   })
   void theExpensiveChecksFindHiddenDamage(String path, int change, String claim) throws Exception {
     b.close();

@@ -9,6 +9,7 @@ import cutline.core.Topology;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.SnapshotLimits;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.Outboxes;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +76,7 @@ final class NodeUnderTest {
       FragileStore store,
       @Nullable ProcessObserver<State, Coins> observer,
       Purse.Habit habit) {
-    this(config, store, observer, habit, Engine::assumeVouchedFor);
+    this(config, store, observer, habit, Probes.SKIPPED);
   }
 
   private NodeUnderTest(
@@ -84,7 +84,7 @@ final class NodeUnderTest {
       FragileStore store,
       @Nullable ProcessObserver<State, Coins> observer,
       Purse.Habit habit,
-      Consumer<Engine<State, Coins>> prepare) {
+      Probes probes) {
     told.observer = observer;
     this.name = config.name();
     this.store = store;
@@ -94,8 +94,9 @@ final class NodeUnderTest {
             habit,
             from -> config.topology().channels().get(new Channel(from, name)) == ChannelOrder.FIFO);
     try {
-      this.engine = new Engine<>(config, purse, new PurseCodec(0), store, new Dials(), told, now);
-      prepare.accept(engine);
+      this.engine =
+          new Engine<>(
+              config.with(probes), purse, new PurseCodec(0), store, new Dials(), told, now);
       engine.post(given -> access = given);
     } catch (Store.StoreException e) {
       throw new AssertionError(e);
@@ -109,7 +110,13 @@ final class NodeUnderTest {
 
   /** Returns an engine that asks its peers first, as a real one does. */
   static NodeUnderTest asking(String name, FragileStore store, long nonce) {
-    return new NodeUnderTest(config(name, nonce), store, null, Purse.Habit.KEEP, _ -> {}).step();
+    return new NodeUnderTest(config(name, nonce), store, null, Purse.Habit.KEEP, Probes.PEERS)
+        .step();
+  }
+
+  static NodeUnderTest probing(
+      NodeConfig config, FragileStore store, @Nullable ProcessObserver<State, Coins> observer) {
+    return new NodeUnderTest(config, store, observer, Purse.Habit.KEEP, config.probes()).step();
   }
 
   static NodeUnderTest of(Topology topology) {
@@ -143,7 +150,8 @@ final class NodeUnderTest {
         () -> Duration.ZERO,
         channels,
         snapshots,
-        false);
+        false,
+        Probes.PEERS);
   }
 
   NodeUnderTest restarted(NodeConfig config) {

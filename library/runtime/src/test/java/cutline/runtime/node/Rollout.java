@@ -10,6 +10,7 @@ import cutline.core.SnapshotResult;
 import cutline.core.Topology;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.SystemName;
 import cutline.runtime.listener.PeerStatus;
 import cutline.runtime.memory.MemoryNetwork;
@@ -101,14 +102,14 @@ final class Rollout {
   String tryStart(String name, String set) {
     stop(name);
     Topology topology = Topology.complete(names(set), ChannelOrder.FIFO);
-    NodeConfig config = NodeConfig.of(system, name, topology, random::nextLong).growing();
+    NodeConfig config =
+        NodeConfig.of(system, name, topology, random::nextLong).forLibrary(Probes.PEERS);
     Purse purse = new Purse(OLD.contains(name) ? SHARE : 0, habit);
     try {
       Engine<State, Coins> engine =
           new Engine<>(config, purse, codec, store(name), network.transport(name), told, now);
       running.put(name, new Running(engine, purse, set));
       network.listen(name, Endpoint.of(engine));
-      engine.post(_ -> {}); // A driver always takes a first step.
       return "";
     } catch (FragileStore.Crash e) {
       return tryStart(name, set);

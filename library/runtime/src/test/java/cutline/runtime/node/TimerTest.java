@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import cutline.core.SnapshotId;
 import cutline.runtime.DueTime;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.Sender;
 import cutline.runtime.listener.NodeListener;
 import java.time.Duration;
@@ -59,13 +60,12 @@ class TimerTest {
           }
 
           @Override
-          public void measuredSelf(long due, boolean isUpToDate) {
+          public void measuredTimers(long due) {
             earliest = due;
           }
         };
     Engine<String, String> started =
-        new Engine<>(config, diary, diary, store, (_, _) -> {}, listener, 0);
-    started.assumeVouchedFor();
+        new Engine<>(config.with(Probes.SKIPPED), diary, diary, store, (_, _) -> {}, listener, 0);
     return started;
   }
 

@@ -16,6 +16,7 @@ import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.SnapshotLimits;
 import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.WireMessages;
@@ -382,7 +383,8 @@ class UnorderedChannelTest {
             () -> Duration.ZERO,
             new ChannelLimits(9, 1, 1),
             SnapshotLimits.DEFAULT,
-            false);
+            false,
+            Probes.PEERS);
     Purse.Habit answer = (purse, from, _, sender) -> purse.pay(from, 1, 0, sender);
     NodeUnderTest member = new NodeUnderTest(tiny, store(), null, answer).step();
     PlayedPeer.connected(member, "B")

@@ -11,6 +11,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,9 +43,13 @@ class WatchdogTest {
   /** A store that another process has taken over. */
   private static final class LostStore implements Store {
     int pulses;
+    boolean isBroken;
 
     @Override
     public void pulse() {
+      if (isBroken) {
+        throw new IllegalStateException("a bug");
+      }
       pulses++;
     }
 
@@ -86,6 +91,20 @@ class WatchdogTest {
     looks.run(1);
     assertThat(watchdog.isHung()).isTrue();
     assertThat(store.pulses).isEqualTo(4);
+  }
+
+  @Test
+  void aFailedCheckIsLoggedOnceAndTheHeartbeatContinues() {
+    List<Throwable> logged = new ArrayList<>();
+    Logger log = Logger.getLogger("watchdog");
+    log.setFilter(line -> !logged.add(line.getThrown()));
+    store.isBroken = true;
+    looks.run(2);
+    log.setFilter(null);
+    store.isBroken = false;
+    looks.run(1);
+    assertThat(logged).extracting(Throwable::getMessage).containsExactly("a bug");
+    assertThat(store.pulses).isEqualTo(2);
   }
 
   @Test

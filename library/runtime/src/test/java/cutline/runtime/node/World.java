@@ -10,6 +10,7 @@ import cutline.core.SnapshotResult;
 import cutline.core.Topology;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.Sender;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
@@ -273,13 +274,12 @@ public final class World {
     NodeConfig config =
         configuration.apply(NodeConfig.of("bank", name, topology, () -> random.nextLong()));
     host.purse = host.purse(SHARE);
-    host.incarnations++;
+    if (++host.incarnations == 1) {
+      config = config.with(Probes.SKIPPED); // So that a test's first steps already carry messages.
+    }
     try {
       Engine<State, Coins> engine =
           new Engine<>(config, host.purse, codec, host.store, transport(name), host.told, now);
-      if (host.incarnations == 1) {
-        engine.assumeVouchedFor(); // So that the first steps of a test already carry messages.
-      }
       host.engine = engine;
       network.listen(name, Endpoint.of(engine));
     } catch (FragileStore.Crash e) {
@@ -467,9 +467,7 @@ public final class World {
     assertThat(saved.getEpoch()).isEqualTo(host.epoch);
     assertThat(saved.getEpochAttempt()).isEqualTo(known.getEpochAttempt());
     assertThat(saved.getRestored()).isEqualTo(known.getRestored());
-    // After a start, the messages wait until the peers have vouched. The audit checks them later.
-    boolean areWaiting = host.incarnations > 1 && host.store.count("replay") > 0;
-    assertThat(areWaiting || host.store.count("replay") == 0).isTrue();
+    assertThat(host.store.count("replay")).isZero();
     SnapshotResult<State, Coins> snapshot = restored(host.epoch);
     Purse expected =
         new Purse(0, Purse.Habit.KEEP, from -> order(from, host.name) == ChannelOrder.FIFO);
@@ -477,7 +475,7 @@ public final class World {
     snapshot
         .channels()
         .forEach((channel, messages) -> {
-          if (channel.to().equals(host.name) && !areWaiting) {
+          if (channel.to().equals(host.name)) {
             messages.forEach(message -> expected.deliver(channel.from(), message, NO_SENDER));
           }
         });

@@ -13,6 +13,7 @@ import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.fuzz.Texts;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.listener.HaltCause;
 import cutline.runtime.listener.NodeListener;
@@ -54,8 +55,14 @@ final class AttackedNode implements NodeListener<BranchState, Transfer>, Connect
     NodeConfig config =
         NodeConfig.of(SYSTEM, "B", Topology.complete(NAMES, ChannelOrder.FIFO), () -> 7);
     engine =
-        new Engine<>(config, branch, new BankCodec(bank.total()), store, (_, _) -> {}, this, now);
-    engine.assumeVouchedFor();
+        new Engine<>(
+            config.with(Probes.SKIPPED),
+            branch,
+            new BankCodec(bank.total()),
+            store,
+            (_, _) -> {},
+            this,
+            now);
     endpoint = Endpoint.of(engine);
     step();
   }

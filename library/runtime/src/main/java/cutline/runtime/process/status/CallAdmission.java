@@ -73,20 +73,19 @@ public final class CallAdmission {
   public @Nullable EngineRefusedException onTurn(Need need) {
     if (need == Need.NOTHING) {
       return null;
-    } else if (status.isCurrent() && stopReason.get() != null) {
+    } else if (status.isRunning() && stopReason.get() != null) {
       return ifStopped();
     }
     return switch (status.state()) {
-      case OUTDATED -> refusal(Kind.OUTDATED_STATE, status.reason());
-      case WAITING -> refusal(Kind.PEER_OFFLINE, status.reason());
-      case RESTORING -> need == Need.LASTING_STATE ? ifRestoring() : null;
-      case RUNNING -> null;
+      case STALE -> refusal(Kind.OUTDATED_STATE, status.reason());
+      case PROBING, CONNECTING -> refusal(Kind.PEER_OFFLINE, status.reason());
+      case RUNNING -> need == Need.LASTING_STATE ? ifRestoring() : null;
     };
   }
 
   /** Returns why a running call can't send a message that isn't a reply; {@code null} if it can. */
   public @Nullable EngineRefusedException onSend() {
-    return status.state() == Status.State.OUTDATED
+    return status.state() == Status.State.STALE
         ? refusal(Kind.OUTDATED_STATE, status.reason())
         : ifRestoring();
   }

@@ -4,52 +4,64 @@ import cutline.core.SnapshotId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows whether the process may act. Two things can keep it from that: its peers, if they haven't
- * vouched for its store, and a restore. {@link CallAdmission} says what that means for a call.
+ * Says whether the process may act. Two things can keep it from that: the start-up check, which
+ * sets the {@link State}, and a restore. {@link CallAdmission} says what that means for a call.
  */
 public final class Status {
 
-  /** If several states apply, the first counts. */
+  /** How far the start-up check has come. */
   public enum State {
-    /** A peer has shown that the store isn't the newest. */
-    OUTDATED,
-    /** Some peers have yet to vouch for the store, or to connect. */
-    WAITING,
-    /** The process has agreed to a restore, which would undo anything that it does now. */
-    RESTORING,
+    /** A peer has shown that the store isn't the newest. The process only exchanges probes. */
+    STALE,
+    /** Some peers haven't verified the store yet. The process only exchanges probes. */
+    PROBING,
+    /** The process connects to its peers and handles their messages, but confirms nothing yet. */
+    CONNECTING,
     /** The process confirms calls, and runs its ticks and timers. */
     RUNNING
   }
 
-  private State byPeers = State.WAITING;
+  private volatile State state = State.PROBING;
   private String reason = "";
   private @Nullable SnapshotId restoring;
 
-  /** Creates the status of a process that has just started, and so is waiting. */
+  /** Creates the status of a process that has just started. */
   public Status() {}
 
-  /** Returns the present state. Only the process's own thread may ask. */
-  public State state() {
-    return byPeers == State.RUNNING && restoring != null ? State.RESTORING : byPeers;
-  }
-
-  /** Sets the state that the peers allow, with a sentence that says why. */
-  public void setByPeers(State state, String why) {
-    byPeers = state;
+  /** Sets the state, with a sentence that says why the process isn't running. */
+  public void set(State next, String why) {
+    state = next;
     reason = why;
   }
 
-  /** Returns whether the peers allow the process to act, even if a restore doesn't. */
-  public boolean isCurrent() {
-    return byPeers == State.RUNNING;
+  State state() {
+    return state;
   }
 
-  /** Returns why the process isn't {@linkplain #isCurrent current}. */
-  String reason() {
+  /** Returns why the process isn't running; empty if it is. */
+  public String reason() {
     return reason;
   }
 
-  /** Returns the snapshot that the process has agreed to restore, if any. */
+  /** Returns whether the process has passed the start-up check. Any thread may ask. */
+  public boolean isRunning() {
+    return state == State.RUNNING;
+  }
+
+  /** Returns whether the process may complete handshakes, and deliver messages. */
+  public boolean mayConnect() {
+    return state == State.CONNECTING || state == State.RUNNING;
+  }
+
+  /** Returns whether the process may still pass the start-up check without an operator's help. */
+  public boolean isWaiting() {
+    return state == State.PROBING || state == State.CONNECTING;
+  }
+
+  /**
+   * Returns the snapshot that the process has agreed to restore, if any. The restore would undo
+   * whatever the process does meanwhile, so it starts no new work.
+   */
   public @Nullable SnapshotId restoring() {
     return restoring;
   }

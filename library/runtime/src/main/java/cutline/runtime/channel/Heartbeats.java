@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * offer it, each side sends a <i>pulse</i> twice a second. A thread other than the engine's does
  * that, so that a busy process isn't taken for a frozen one.
  */
-public final class Pulses {
+public final class Heartbeats {
 
   /** Counts looks and not seconds, so that a pause of this process counts only once. */
   static final int MAX_SILENT_LOOKS = 10;
@@ -19,11 +19,11 @@ public final class Pulses {
   private record Look(long reads, int silentLooks) {}
 
   private final Map<Session, Look> sessions = new ConcurrentHashMap<>();
-  private volatile boolean isOn;
+  private final boolean isOn;
 
-  /** Makes the hellos offer pulses. From now on, call {@link #send} twice a second. */
-  public void turnOn() {
-    isOn = true;
+  /** If {@code isOn}, the hellos offer heartbeats, so call {@link #send} twice a second. */
+  Heartbeats(boolean isOn) {
+    this.isOn = isOn;
   }
 
   boolean isOn() {
@@ -46,7 +46,7 @@ public final class Pulses {
   public List<String> closeSilent() {
     List<String> closed = new ArrayList<>();
     for (Session session : sessions.keySet()) {
-      Look look = sessions.computeIfPresent(session, Pulses::lookAgain);
+      Look look = sessions.computeIfPresent(session, Heartbeats::lookAgain);
       if (look != null && look.silentLooks() == MAX_SILENT_LOOKS) {
         session.close();
         closed.add(session.remote());

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
+import cutline.runtime.NodeConfig;
+import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.channel.Link;
 import cutline.runtime.network.DialFailure;
 import cutline.runtime.process.status.CallAdmission.Need;
@@ -30,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** B starts, and asks its peers: A, which dials B for the channels, and C, which B dials. */
-class VouchingTest {
+class StartupCheckTest {
 
   private FragileStore store = new FragileStore();
   private long nonce = 1;
@@ -166,10 +168,10 @@ class VouchingTest {
     vouches(peer);
     PlayedPeer.connected(b, other(peer));
     assertThat(b.request()).isEqualTo("waiting");
-    assertThat(store.isInPlace()).isFalse();
+    assertThat(store.isAtRecordedLocation()).isFalse();
     PlayedPeer.connected(b, peer);
     assertThat(b.request()).isEqualTo("confirmed");
-    assertThat(store.isInPlace()).isTrue();
+    assertThat(store.isAtRecordedLocation()).isTrue();
   }
 
   @Test
@@ -248,7 +250,7 @@ class VouchingTest {
       }
       assertThat(b.request())
           .startsWith("OUTDATED_STATE")
-          .contains(witness + " remembers a start of B that isn't in this store");
+          .contains(witness + " remembers an incarnation of B that this store lacks");
     }
   }
 
@@ -372,7 +374,11 @@ class VouchingTest {
 
   @Test
   void aRivalHoldsTheProcessUpUntilItHasStopped() {
-    b.engine.awaitRival();
+    b =
+        NodeUnderTest.probing(
+            NodeUnderTest.config("B", 1).with(Probes.PEERS_AND_DUPLICATE),
+            new FragileStore(),
+            null);
     vouches("A");
     vouches("C");
     PlayedPeer.accepts(b, "B").says(refusal(Code.WRONG_IDENTITY, "B is not a peer of B"));
@@ -382,8 +388,9 @@ class VouchingTest {
     assertThat(b.request()).isEqualTo("confirmed");
   }
 
-  @Test
-  void aStoredMessageWaitsUntilThePeersHaveVouched() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNodesStoredMessageWaitsForTheCheckEvenIfItIsObserved(boolean isObserved) throws Exception {
     FragileStore filled = new FragileStore();
     var channel =
         ChannelState.newBuilder()
@@ -394,7 +401,8 @@ class VouchingTest {
         .setState(ByteString.copyFrom(store.get(StoreKey.STATE.key())))
         .addChannels(channel);
     StoredProcess.create(filled, "bank", ChannelOrder.FIFO, part.build());
-    start(filled.moved());
+    NodeConfig config = NodeUnderTest.config("B", 2).forLibrary(Probes.PEERS);
+    b = NodeUnderTest.probing(config, filled.moved(), isObserved ? (_, _) -> {} : null);
     vouches("A");
     assertThat(b.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE);
     assertThat(b.engine.nextStep()).isGreaterThan(b.now);

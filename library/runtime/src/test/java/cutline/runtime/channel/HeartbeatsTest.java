@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PulsesTest {
+class HeartbeatsTest {
 
   private static final byte[] PULSE = Frame.newBuilder().setPulse(true).build().toByteArray();
 
@@ -53,9 +53,13 @@ class PulsesTest {
   }
 
   private final Wire wire = new Wire();
-  private final Mailbox mailbox = new Mailbox();
-  private final Pulses pulses = mailbox.pulses();
-  private final Session session = new Session(wire, mailbox, null, false);
+  private Mailbox mailbox = new Mailbox(true);
+  private Session session = new Session(wire, mailbox, null, false);
+
+  private void offerNoHeartbeats() {
+    mailbox = new Mailbox(false);
+    session = new Session(wire, mailbox, null, false);
+  }
 
   private void hearHello(boolean offersPulses) throws MalformedException {
     session.received(
@@ -67,14 +71,13 @@ class PulsesTest {
 
   private void look(int times) {
     for (int i = 0; i < times; i++) {
-      pulses.send();
-      pulses.closeSilent();
+      mailbox.heartbeats().send();
+      mailbox.heartbeats().closeSilent();
     }
   }
 
   @Test
   void aConnectionEndsAfterTenLooksWithoutAByte() throws MalformedException {
-    pulses.turnOn();
     hearHello(true);
     look(20);
     assertThat(wire.isClosed).as("before this process has said hello").isFalse();
@@ -83,7 +86,7 @@ class PulsesTest {
     wire.reads++;
     look(10);
     assertThat(wire.isClosed).isFalse();
-    assertThat(pulses.closeSilent()).containsExactly("B");
+    assertThat(mailbox.heartbeats().closeSilent()).containsExactly("B");
     assertThat(wire.isClosed).isTrue();
     assertThat(wire.sent.getLast()).isEqualTo(PULSE);
   }
@@ -92,8 +95,8 @@ class PulsesTest {
   @CsvSource({"true, false", "false, true"})
   void thereAreNoPulsesUnlessBothHellosOfferThem(boolean ours, boolean theirs)
       throws MalformedException {
-    if (ours) {
-      pulses.turnOn();
+    if (!ours) {
+      offerNoHeartbeats();
     }
     session.greet(Hello.getDefaultInstance());
     hearHello(theirs);
@@ -105,6 +108,7 @@ class PulsesTest {
 
   @Test
   void aBranchKnowsNoPulse() {
+    offerNoHeartbeats();
     assertThatThrownBy(() -> session.received(PULSE)).hasMessageContaining("unknown kind");
   }
 }

@@ -12,20 +12,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The notes that earlier processes have left about one kind of {@link Trigger}. */
-final class Notes {
+final class PoisonRecords {
 
   private final BufferedStore store;
-  private final StoreKey kind;
 
   /** What each trigger has done, by the key of its note. */
   private final Map<String, String> reasons = new TreeMap<>();
 
-  Notes(BufferedStore store, StoreKey kind) {
+  PoisonRecords(BufferedStore store, StoreKey kind) throws Store.StoreException {
     this.store = store;
-    this.kind = kind;
-  }
-
-  void load() throws Store.StoreException {
     store.scan(
         kind.key(), (key, reason) -> reasons.put(key, new String(reason, StandardCharsets.UTF_8)));
   }
@@ -36,7 +31,7 @@ final class Notes {
 
   /** Returns what this has done to an earlier process; {@code null} if there is no note. */
   @Nullable String reason(Trigger trigger) {
-    return reasons.isEmpty() ? null : reasons.get(trigger.noteKey());
+    return reasons.isEmpty() ? null : reasons.get(trigger.poisonKey());
   }
 
   void remove(String key) {

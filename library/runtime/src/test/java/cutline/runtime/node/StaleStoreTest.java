@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A process was started from an old copy of its state. */
-class OutdatedStateTest extends HandshakeFixture {
+class StaleStoreTest extends HandshakeFixture {
 
   private static final String WAY_OUT =
       "Put back the newest copy. If there is none, start anew from a saved snapshot";

@@ -17,9 +17,7 @@ import java.util.TreeMap;
  * another one with the same number, has met another store. Restarting an old copy doesn't help,
  * because its records advance only with handshakes.
  */
-public final class Starts {
-
-  private static final String MISSING = " that isn't in this store";
+public final class IncarnationHistory {
 
   private static final Incarnation NONE = new Incarnation(0, 0);
 
@@ -28,10 +26,10 @@ public final class Starts {
   private final Map<String, Incarnation> lastMet = new TreeMap<>();
 
   /** Loads the records. They must be committed together with {@link LocalProcess#save}. */
-  public Starts(NodeContext<?, ?> context, LocalProcess local, long nonce)
+  public IncarnationHistory(NodeContext<?, ?> context, LocalProcess local)
       throws Store.StoreException {
     store = context.store();
-    current = new Incarnation(local.incarnation(), nonce);
+    current = new Incarnation(local.incarnation(), context.nonce());
 
     // Without a record, a peer may remember any earlier incarnation.
     context.topology().names().forEach(peer -> lastMet.put(peer, current));
@@ -66,15 +64,6 @@ public final class Starts {
     Incarnation own = Objects.requireNonNull(lastMet.get(peer));
     return known.getIncarnation() > own.counter()
         || (known.getIncarnation() == own.counter() && known.getNonce() != own.nonce());
-  }
-
-  public static String objection(String peer, String self) {
-    return peer + " remembers a start of " + self + MISSING;
-  }
-
-  /** Returns whether a stored objection is only about a start, and not about entries. */
-  public static boolean isAbout(String objection) {
-    return objection.endsWith(MISSING);
   }
 
   public void meet(String peer) {

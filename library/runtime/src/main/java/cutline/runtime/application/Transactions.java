@@ -1,0 +1,48 @@
+package cutline.runtime.application;
+
+import cutline.core.SnapshotMachine;
+import cutline.runtime.channel.PeerSet;
+import cutline.runtime.keyed.KeyedState;
+import cutline.runtime.process.LocalProcess;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.store.Store;
+import java.util.function.Supplier;
+
+/** The application's side of an epoch: its transactions, and the work that leads to them. */
+public record Transactions<S, M>(
+    ApplicationInvoker<S, M> invoker,
+    UndeliveredMessages<M> undelivered,
+    TimerRunner<M> timers,
+    Pause pause,
+    CommittedEventReporter<S, M> events) {
+
+  /**
+   * Loads the application's state, and finishes an interrupted restore of its keyed state.
+   *
+   * @param machine counts the messages that the application sends. It isn't needed during the load
+   */
+  public static <S, M> Transactions<S, M> load(
+      NodeContext<S, M> context,
+      LocalProcess local,
+      PeerSet peers,
+      KeyedState keyed,
+      Supplier<SnapshotMachine<?>> machine)
+      throws Store.StoreException {
+    var events = new CommittedEventReporter<>(context, local);
+    var invoker = new ApplicationInvoker<>(context, peers, machine, events, keyed);
+    // This commits, so it comes after the invoker has read the state. A program that can't read the
+    // state must leave the store as it was, and must not fence a process that can.
+    keyed.finishRestore();
+    var undelivered = new UndeliveredMessages<>(context, invoker, events);
+    Pause pause = new Pause(context, peers);
+    var timers = new TimerRunner<>(context, invoker, keyed, pause);
+    return new Transactions<>(invoker, undelivered, timers, pause, events);
+  }
+
+  /** Ends the application's share of a step. */
+  public void endStep(long now) {
+    invoker.rethrowBrokenInvariant();
+    pause.beginIfTooSlow(now);
+    timers.deleteOldRecords();
+  }
+}

@@ -1,0 +1,130 @@
+package cutline.runtime.node;
+
+import cutline.core.SnapshotMachine;
+import cutline.runtime.application.Transactions;
+import cutline.runtime.channel.Handshakes;
+import cutline.runtime.channel.Links;
+import cutline.runtime.channel.PeerSet;
+import cutline.runtime.channel.StartupCheck;
+import cutline.runtime.keyed.KeyedState;
+import cutline.runtime.process.LocalProcess;
+import cutline.runtime.process.NodeContext;
+import cutline.runtime.snapshot.RestoreProtocol;
+import cutline.runtime.snapshot.SnapshotProtocols;
+import cutline.runtime.store.Store;
+import java.util.Map;
+
+/**
+ * Everything that a restore replaces: the channels' logs, the application's transactions, and the
+ * snapshots in progress. A restore only rewrites the store, and then loads a new epoch from it, as
+ * a start does. Nothing is copied from the old epoch, so whatever must outlast a restore belongs to
+ * the {@link Engine}.
+ */
+final class Epoch<S, M> {
+
+  private final LocalProcess local;
+  private final PeerSet peers;
+  private final Transactions<S, M> transactions;
+  private final SnapshotProtocols<S, M> snapshots;
+  private final Handshakes handshakes;
+  private final Inboxes inboxes;
+  private boolean hasResumed;
+
+  /**
+   * Loads an epoch from the store. The other arguments last as long as the process.
+   *
+   * @param acceptsLoss whether an operator has accepted that the store lacks commits
+   */
+  Epoch(
+      NodeContext<S, M> context,
+      Links links,
+      StartupCheck check,
+      KeyedState keyed,
+      Map<String, Long> unreportedRestores,
+      LocalProcess local,
+      boolean acceptsLoss)
+      throws Store.StoreException {
+    this.local = local;
+    peers = new PeerSet(context, links, local.membership());
+    if (acceptsLoss && local.isResumed()) {
+      local.skipLostIncarnations();
+      peers.clearStaleReports(); // A peer that remembers a lost message will report that again.
+    }
+    // Here is the one cycle: the snapshot machine delivers a message, the application replies, and
+    // the machine counts the reply. So the application reaches the machine through this epoch.
+    transactions = Transactions.load(context, local, peers, keyed, this::machine);
+    snapshots =
+        SnapshotProtocols.load(context, local, peers, keyed, transactions, unreportedRestores);
+    // The new incarnation, the peers and the handshakes' history must share one commit. The loads
+    // above may have committed, so all three are saved only now.
+    local.save(local.lastSnapshot());
+    local.membership().save();
+    handshakes = new Handshakes(context, local, peers, links, check, snapshots.restores());
+    inboxes = new Inboxes(context, peers, handshakes, transactions, snapshots);
+  }
+
+  LocalProcess local() {
+    return local;
+  }
+
+  PeerSet peers() {
+    return peers;
+  }
+
+  Transactions<S, M> transactions() {
+    return transactions;
+  }
+
+  SnapshotProtocols<S, M> snapshots() {
+    return snapshots;
+  }
+
+  Handshakes handshakes() {
+    return handshakes;
+  }
+
+  Inboxes inboxes() {
+    return inboxes;
+  }
+
+  SnapshotMachine<?> machine() {
+    return snapshots.participant().machine();
+  }
+
+  /**
+   * Begins a step. The epoch's first step also continues the work that was in the store. That may
+   * call the application, so it has to happen on the engine's thread, and not during the load.
+   */
+  void beginStep(long now) {
+    inboxes.beginStep(now);
+    if (!hasResumed) {
+      hasResumed = true;
+      handshakes.advance(now);
+      transactions.undelivered().replay();
+      transactions.events().reportStart();
+      local.membership().reportChange();
+      snapshots.resume(now);
+    }
+  }
+
+  /** Returns when the next step has work to apply. */
+  long dueAt(long now) {
+    long application = Math.min(inboxes.dueAt(now), transactions.timers().dueAt(now));
+    return hasResumed ? Math.min(application, snapshots.dueAt(now)) : now;
+  }
+
+  /** Closes the epoch's connections, and answers those who were waiting for it. */
+  void end(RestoreProtocol.State.Decided restore) {
+    snapshots.restores().succeeded(restore);
+    snapshots
+        .fetcher()
+        .failAll("snapshot %s was restored meanwhile".formatted(restore.attempt().snapshot()));
+    peers.resetLinks();
+  }
+
+  void checkInvariants() {
+    peers.checkInvariants(machine());
+    transactions.undelivered().checkInvariants();
+    snapshots.checkInvariants();
+  }
+}
