@@ -30,7 +30,7 @@ final class Drain {
     while (!condition.getAsBoolean()
         && waited < TIMEOUT.toNanos()
         && !engine.isHalted()
-        && !watchdog.isSilent()) {
+        && !watchdog.hasStoppedHeartbeat()) {
       wasInterrupted |= Thread.interrupted();
       long start = System.nanoTime();
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());

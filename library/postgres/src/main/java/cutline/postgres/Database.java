@@ -183,10 +183,10 @@ final class Database {
     return waitReason;
   }
 
-  void pulse() {
+  void heartbeat() {
     Session current = session;
     if (current != null) {
-      current.pulse();
+      current.heartbeat();
     }
   }
 

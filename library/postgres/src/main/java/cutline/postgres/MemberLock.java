@@ -13,8 +13,8 @@ import java.util.function.Consumer;
  *
  * <p>A process that waits for the lock looks at its holder twice a second, and ends that session
  * once it has been silent for ten looks. A living holder is never silent: either it sends a {@link
- * Session#pulse}, or it is itself waiting for the server. Looks are counted instead of seconds, so
- * that a pause of the server, or of the waiting process, counts only once.
+ * Session#heartbeat}, or it is itself waiting for the server. Looks are counted instead of seconds,
+ * so that a pause of the server, or of the waiting process, counts only once.
  */
 final class MemberLock {
 

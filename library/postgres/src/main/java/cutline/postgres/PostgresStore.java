@@ -263,8 +263,8 @@ public final class PostgresStore implements Store {
   }
 
   @Override
-  public void pulse() {
-    database.pulse();
+  public void heartbeat() {
+    database.heartbeat();
   }
 
   @Override

@@ -121,7 +121,7 @@ final class Session implements AutoCloseable {
   }
 
   /** Sends an empty query in the background, unless the last one is still waiting. */
-  void pulse() {
+  void heartbeat() {
     if (connection.isDone() && isPulsing.compareAndSet(false, true)) {
       try {
         thread.execute(this::sendPulse);

@@ -66,7 +66,7 @@ class MemberLockIT {
   void startOwner() throws Exception {
     owner = PostgresStore.open(source(server), PUBLIC, "A", reports::add);
     stores.add(owner);
-    pulse = pulses.scheduleWithFixedDelay(owner::pulse, 0, 200, TimeUnit.MILLISECONDS);
+    pulse = pulses.scheduleWithFixedDelay(owner::heartbeat, 0, 200, TimeUnit.MILLISECONDS);
   }
 
   @AfterEach

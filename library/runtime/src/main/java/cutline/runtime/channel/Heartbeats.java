@@ -39,7 +39,7 @@ public final class Heartbeats {
   }
 
   public void send() {
-    sessions.keySet().forEach(Session::pulse);
+    sessions.keySet().forEach(Session::heartbeat);
   }
 
   /** Looks at each connection, closes those that have been silent, and returns their addresses. */

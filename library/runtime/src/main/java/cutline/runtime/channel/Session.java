@@ -157,7 +157,7 @@ public final class Session implements Transport.Receiver {
     return hasSaidHello;
   }
 
-  void pulse() {
+  void heartbeat() {
     connection.send(PULSE);
   }
 

@@ -95,7 +95,7 @@ public final class Watchdog implements AutoCloseable {
   }
 
   /** Returns whether the process is hung, has noted the cause, and has stopped its pulse. */
-  public boolean isSilent() {
+  public boolean hasStoppedHeartbeat() {
     return isCurrent(silenced);
   }
 
@@ -112,8 +112,8 @@ public final class Watchdog implements AutoCloseable {
     Engine<?, ?> watched = engine;
     try {
       watchProgress();
-      if (!isSilent()) {
-        store.pulse();
+      if (!hasStoppedHeartbeat()) {
+        store.heartbeat();
       }
       if (watched != null) {
         watchPeers(watched);
@@ -184,7 +184,7 @@ public final class Watchdog implements AutoCloseable {
   }
 
   private void watchPeers(Engine<?, ?> watched) {
-    if (!isSilent()) {
+    if (!hasStoppedHeartbeat()) {
       watched.mailbox().heartbeats().send();
     }
     for (String address : watched.mailbox().heartbeats().closeSilent()) {

@@ -74,7 +74,7 @@ public interface Store extends AutoCloseable {
    * Shows the processes that are waiting for this store that its holder is alive. Any thread may
    * call this. It neither waits nor fails.
    */
-  default void pulse() {}
+  default void heartbeat() {}
 
   /** From now on, makes calls fail instead of waiting. Any thread may call this. */
   default void stopWaiting() {}

@@ -46,7 +46,7 @@ class WatchdogTest {
     boolean isBroken;
 
     @Override
-    public void pulse() {
+    public void heartbeat() {
       if (isBroken) {
         throw new IllegalStateException("a bug");
       }
@@ -110,7 +110,7 @@ class WatchdogTest {
   @Test
   void aSilentProcessFindsOutAfterThirtyLooksThatItHasBeenReplaced() {
     looks.run(4);
-    assertThat(watchdog.isSilent()).isTrue();
+    assertThat(watchdog.hasStoppedHeartbeat()).isTrue();
     looks.run(29);
     assertThat(stopReasons).isEmpty();
     looks.run(1);
