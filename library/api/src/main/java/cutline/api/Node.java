@@ -420,7 +420,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
     @Override
     public void crashed(Throwable error) {
-      watchdog.noteError(error);
+      watchdog.recordIfPoison(error);
     }
 
     @Override

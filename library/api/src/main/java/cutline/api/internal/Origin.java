@@ -59,7 +59,7 @@ public final class Origin {
             ? stored.startsWith(SystemName.of(system, content.getSnapshot() + " ("))
             : stored.equals(full)
                 || stored.equals(
-                    SystemName.of(system, origin(content, StoredProcess.founders(store))));
+                    SystemName.of(system, origin(content, StoredProcess.initialMembers(store))));
     if (!isSame) {
       throw new Store.StoreException(
           ("it belongs to the system '%s', but with %s, the system is '%s': use a"

@@ -127,13 +127,13 @@ public record StoredProcess(
   /**
    * Returns the processes that a store was created with, sorted; empty if no process has run on it.
    */
-  public static Set<String> founders(Store store) throws Store.StoreException {
+  public static Set<String> initialMembers(Store store) throws Store.StoreException {
     SavedTopology saved =
         new BufferedStore(store).get(StoreKey.TOPOLOGY.key(), SavedTopology.parser());
-    Set<String> founders = new TreeSet<>(saved.getProcessesList());
-    saved.getAddedList().forEach(founders::remove);
+    Set<String> initialMembers = new TreeSet<>(saved.getProcessesList());
+    saved.getAddedList().forEach(initialMembers::remove);
 
-    return founders;
+    return initialMembers;
   }
 
   /** If the store is new, keeps any process from using it until {@link #create} has filled it. */

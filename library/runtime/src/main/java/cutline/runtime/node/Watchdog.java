@@ -195,7 +195,7 @@ public final class Watchdog implements AutoCloseable {
   }
 
   /** Notes the message or timer during which the engine's thread has thrown this error, if any. */
-  public void noteError(Throwable error) {
+  public void recordIfPoison(Throwable error) {
     Activity activity = progress.current();
     Trigger trigger = activity == null ? null : activity.trigger();
     if (activity == null || trigger == null) {
