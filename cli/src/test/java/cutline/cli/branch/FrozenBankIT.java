@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,9 +80,7 @@ class FrozenBankIT {
           DriverManager.getConnection(server.jdbcUrl("bank", PostgresCluster.OWNER))) {
         connection.createStatement().execute(Files.readString(data.resolve("database.sql")));
       }
-      String url =
-          "%s?currentSchema=public&password=%s"
-              .formatted(server.url("bank", PostgresCluster.OWNER), PostgresCluster.PASSWORD);
+      String url = server.url("bank", PostgresCluster.OWNER) + "?currentSchema=public";
       assertResumeAndRestore(url, data.resolve("database-snapshots"), "A.1.1", inFlight);
     }
   }
@@ -105,7 +104,10 @@ class FrozenBankIT {
   }
 
   private Program branch(String name, String store) throws Exception {
-    return Program.start(directory, "branch", name, "0", "--data=data/" + name, "--store", store);
+    return Program.start(
+        directory,
+        Map.of("PGPASSWORD", PostgresCluster.PASSWORD),
+        Program.command("branch", name, "0", "--data=data/" + name, "--store", store));
   }
 
   private static void assertExact(Path branches) {

@@ -65,21 +65,31 @@ class ClientProcessesIT {
 
   @Test
   void threeClientsTakeSnapshotsAtOnce() throws Exception {
+    takeSnapshotsAtOnce(10);
+  }
+
+  @Test
+  @Tag("long")
+  void threeClientsTakeManySnapshotsAtOnce() throws Exception {
+    takeSnapshotsAtOnce(50);
+  }
+
+  private void takeSnapshotsAtOnce(int each) throws Exception {
     List<Program> clients = three(ClientBank.BUSY + ", \"transport\": \"udp\"");
     for (Program client : clients) {
-      client.type(Collections.nCopies(50, "snapshot --json").toArray(String[]::new));
+      client.type(Collections.nCopies(each, "snapshot --json").toArray(String[]::new));
       client.type("balance");
     }
     for (Program client : clients) {
       // Each snapshot has its own deadline, because on a busy machine, it can take seconds.
-      for (int number = 1; number <= 50; number++) {
+      for (int number = 1; number <= each; number++) {
         client.awaitOut(".*\"id\":\"\\d\\.1\\.%d\".*".formatted(number));
       }
       client.awaitOut("Client \\d: \\$[\\d,]+");
     }
     int withMoneyInFlight = 0;
     for (Program client : clients) {
-      List<String> snapshots = client.out().subList(0, 50);
+      List<String> snapshots = client.out().subList(0, each);
       assertThat(snapshots)
           .allMatch(snapshot ->
               snapshot.contains("\"status\":\"COMPLETE\"")
@@ -91,7 +101,7 @@ class ClientProcessesIT {
       client.awaitErr("Client \\d received \\$\\d+ from Client \\d\\. Balance: \\$[\\d,]+");
       client.awaitErr("◆ Snapshot .*: Client \\d finished its part: .*");
     }
-    assertThat(withMoneyInFlight).isGreaterThan(75);
+    assertThat(withMoneyInFlight).isGreaterThan(3 * each / 2);
     for (Program client : clients) {
       client.endInput();
       assertThat(client.exitCode()).isZero();
