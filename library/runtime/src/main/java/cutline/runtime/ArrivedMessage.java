@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * A message that has reached a process. It passes through the snapshot algorithm to the
  * application, or is blocked.
  *
- * @param entry the message's number in the channel's log. Messages from an earlier epoch count up
- *     to -1, so that each keeps its number while those before it are delivered
+ * @param entry the message's number in the channel's log. Messages that a restore has brought back
+ *     have no such number, so they get -n, ..., -1. Counting from the end lets each keep its number
+ *     across restarts, even if those before it have been delivered
  * @param carried the snapshots whose cut the sender had passed; empty on a FIFO channel
  * @param message {@code null} if {@code bytes} haven't been decoded, or can't be
  * @param inFlight the snapshots that have recorded the message so far; this list grows
@@ -27,7 +28,7 @@ public record ArrivedMessage<M>(
     List<SnapshotId> inFlight)
     implements Trigger {
 
-  /** Returns this message, decoded anew if that is possible. */
+  /** Returns a freshly decoded copy, whose {@code message} is {@code null} if decoding fails. */
   public ArrivedMessage<M> decoded(MessageCodec<?, M> codec) {
     M decoded;
     try {
@@ -39,7 +40,9 @@ public record ArrivedMessage<M>(
   }
 
   /**
-   * A message that has stopped the decoder has its own note, because it mustn't be decoded again.
+   * Returns the key of this message's poison record. An undecoded message has a different key. That
+   * way, the next process knows whether the decoder or the handler has failed, and never runs a
+   * decoder on the bytes that have crashed it.
    */
   @Override
   public String poisonKey() {

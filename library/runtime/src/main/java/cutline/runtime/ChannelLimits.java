@@ -1,8 +1,9 @@
 package cutline.runtime;
 
 /**
- * Limits for each channel of a process. None of them stops a process from handling a message
- * because of its own outgoing channels, so a cycle of processes can't deadlock.
+ * Limits for each channel of a process. A process keeps handling incoming messages even if its
+ * outgoing channels are full. Otherwise, two processes with full channels could wait for each other
+ * forever.
  *
  * @param inMemory how many unacknowledged entries the sender keeps in memory; the others are only
  *     in its store

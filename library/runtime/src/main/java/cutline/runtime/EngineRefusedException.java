@@ -12,7 +12,7 @@ public final class EngineRefusedException extends RuntimeException {
     BUSY,
     /** The receiver must acknowledge earlier messages first. */
     CHANNEL_FULL,
-    /** Some peers haven't vouched for this process's store. */
+    /** The process hasn't passed its start-up check yet, because it is waiting for some peers. */
     PEER_OFFLINE,
     /** Some processes didn't answer in time. */
     TIMED_OUT,
@@ -20,7 +20,7 @@ public final class EngineRefusedException extends RuntimeException {
     NOT_FOUND,
     /** The work started, but had to be abandoned. */
     FAILED,
-    /** This process was started from an old copy of its state. */
+    /** This process's store is stale: a peer remembers something that it lacks. */
     OUTDATED_STATE,
     /** The disk is full. */
     STORE_FULL,

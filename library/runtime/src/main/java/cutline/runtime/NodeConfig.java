@@ -34,20 +34,24 @@ public record NodeConfig(
     boolean isLibrary,
     Probes probes) {
 
-  /** Whom a process asks at its start whether its store is the newest. */
+  /** Whom a starting process probes, to find out whether its store is stale. */
   public enum Probes {
     /** Its peers. */
     PEERS,
     /**
-     * Its peers, and its own other addresses, which the transport must be able to dial. The process
-     * connects to nobody while a duplicate answers there.
+     * Its peers, and the addresses of its own standby nodes, which the transport must be able to
+     * dial. If a duplicate process answers at one of them, this process connects to nobody until
+     * that one has stopped.
      */
     PEERS_AND_DUPLICATE,
     /** It doesn't wait for anybody. This is for tests, whose stores are never lost or copied. */
     SKIPPED
   }
 
-  /** This many snapshot ids fit into a frame beside the largest message. */
+  /**
+   * On a non-FIFO channel, each message carries the ids of the running snapshots. This many fit
+   * into a frame beside the largest message.
+   */
   private static final int MAX_CARRIED = 128;
 
   /** Creates a configuration with the default limits for channels and snapshots. */

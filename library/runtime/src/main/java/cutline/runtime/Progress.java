@@ -4,9 +4,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows other threads what an engine's thread is doing. Each call to the application is a new
- * {@link Activity}, and so is the engine's own work between two calls. So if an observer keeps
- * finding the same one, the thread is stuck. A wait for the store is no activity.
+ * Shows the watchdog what an engine's thread is doing. Each call to the application is a new {@link
+ * Activity}, and so is the engine's own work between two calls. If the watchdog keeps finding the
+ * same activity, the thread is stuck. There is no activity while the engine waits for its store, so
+ * a slow disk isn't mistaken for a hang.
  */
 public final class Progress {
 
@@ -65,7 +66,10 @@ public final class Progress {
     }
   }
 
-  /** Keeps a thread that is stuck from doing anything more if it ever returns. */
+  /**
+   * Makes every later {@link #begin} fail. A stuck thread may wake up after its engine was stopped,
+   * and must not call the application again then.
+   */
   public void abandon() {
     isAbandoned = true;
   }

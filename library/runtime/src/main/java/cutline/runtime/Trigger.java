@@ -1,14 +1,23 @@
 package cutline.runtime;
 
 /**
- * A message or a timer. Unlike a request, it outlasts a process, so if it stops one, it would stop
- * the successor, too. To prevent that, the process leaves a <i>note</i> about it in its store.
+ * A message or a timer that makes the engine call the application.
+ *
+ * <p>Both are durable. If a handler crashes or hangs the process, the next process would run it
+ * again, and fail in the same way. We call such a message or timer <i>poison</i>. The failing
+ * process commits a <i>poison record</i> for it, and later processes block it until a user steps
+ * in.
  */
 public interface Trigger {
 
-  /** Returns the key of the note, which is the same in every process of a node. */
+  /**
+   * Returns the store's key for this trigger's poison record. It stays the same across restarts.
+   */
   String poisonKey();
 
-  /** Names this for the log. It calls none of the application's code, and shows no content. */
+  /**
+   * Describes this trigger for the log. The application may be hung, so this calls none of its
+   * code. It never includes a message's content.
+   */
   String description();
 }

@@ -51,9 +51,10 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   private final KeyedMaps maps;
   private final Map<String, Peer> receivers = new HashMap<>();
 
+  /** The encoded state that {@link #save} last wrote; {@code null} before its first call. */
   private byte @Nullable [] saved;
 
-  /** An error that the runtime has thrown at the application, which may have caught it. */
+  /** A broken invariant that was thrown into the application's code, which may have caught it. */
   private @Nullable AssertionError broken;
 
   /**
@@ -63,16 +64,22 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   private @Nullable String deliveringFrom;
 
   // The fields below are needed to undo the current call.
+  /** The state before the current call. Used only if the codec skips the round-trip check. */
   private @Nullable S state;
 
   /**
-   * Used instead of {@link #state} unless the codec skips the round-trip check, because the
-   * application may have changed the object that it captured.
+   * The encoded state before the current call. We normally undo from these bytes, because the
+   * application may have modified the object that {@code capture} returned.
    */
   private byte[] encoded = {};
 
+  /** How many post-commit actions were waiting before the current call. */
   private int actions;
+
+  /** How many events had been numbered before the current call. */
   private long reported;
+
+  /** The receiver of each message that the current call has sent, newest first. */
   private final Deque<Peer> sentTo = new ArrayDeque<>();
 
   /** Gives the application its stored state, if there is one. */
@@ -133,7 +140,11 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     void run() throws Exception;
   }
 
-  /** After an {@link Error}, the call stays the current activity, so that it can be blamed. */
+  /**
+   * Runs an action as a transaction, and shows it in {@code Progress}. If it throws an {@link
+   * Error}, its activity stays current on purpose: that tells the watchdog which message or timer
+   * is poison.
+   */
   private @Nullable Exception attempt(@Nullable Trigger trigger, Action action) {
     context.progress().begin(trigger);
     Exception failure = transact(action);
@@ -158,8 +169,8 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   }
 
   /**
-   * Accepts the current call's changes, but only if they can be decoded. Otherwise, the process
-   * couldn't start again.
+   * Accepts the current call's changes. Throws an exception if the codec can't read them back,
+   * because a process that committed such a state could never start again.
    */
   private void keep() {
     // Even if nothing is encoded, capture may fail, and must do so while the call can be undone.
@@ -175,15 +186,16 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   }
 
   /**
-   * Keeps the changes that the current call has made so far, even if the call fails later. Must be
-   * called before a snapshot records the changes.
+   * Keeps the changes that the current call has made so far, even if the call fails later. Call
+   * this before a snapshot records the state. Otherwise, the snapshot could contain changes that
+   * are then undone.
    */
   public void savepoint() {
     keep();
     mark();
   }
 
-  /** Notes a broken invariant that is about to be thrown at the application, and returns it. */
+  /** Remembers a broken invariant that is about to be thrown at the application, and returns it. */
   public AssertionError remember(AssertionError error) {
     broken = error;
     return error;
@@ -200,6 +212,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     return maps.changes();
   }
 
+  /** Sets the point that {@link #undo} returns to. */
   private void mark() {
     if (context.codec().skipsRoundTripCheck()) {
       state = application.capture();
@@ -234,6 +247,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     }
   }
 
+  /** Adds the application's changes to the next commit, and returns whether there were any. */
   public boolean save() {
     byte[] current = context.codec().encodeState(application.capture());
     boolean isChanged = !Arrays.equals(current, saved);

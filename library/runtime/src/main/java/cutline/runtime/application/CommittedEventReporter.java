@@ -31,9 +31,16 @@ public final class CommittedEventReporter<S, M> {
   private final NodeContext<S, M> context;
   private final BufferedStore store;
   private final LocalProcess local;
+
+  /** The number of the observer's last event. */
   private long count;
+
+  /** Whether {@link #count} must be saved in the next commit. */
   private boolean changed = true;
+
+  /** The epoch in which an observer last ran. A later epoch means that it has missed a restore. */
   private long reportedEpoch;
+
   private long dueAt = NEVER;
 
   /** The message that the process is handling, if any. */
@@ -98,6 +105,7 @@ public final class CommittedEventReporter<S, M> {
     return context.watcher().get() != null || context.observer() != null;
   }
 
+  /** Reports that the process has resumed after a restart or a restore. */
   public void reportStart() {
     if (local.isResumed()) {
       SnapshotId unseen = local.epoch() == reportedEpoch ? null : local.restored();
@@ -109,10 +117,12 @@ public final class CommittedEventReporter<S, M> {
     return local.incarnation();
   }
 
+  /** Returns the id by which events refer to an entry of a channel; see {@link ProcessEvent}. */
   public String id(long entry) {
     return local.epoch() + "." + entry;
   }
 
+  /** Reports an event after the next commit. */
   public void report(ProcessEvent<S, M> event) {
     ProcessObserver<S, M> observer = context.observer();
     if (observer != null) {
@@ -135,6 +145,9 @@ public final class CommittedEventReporter<S, M> {
     }
   }
 
+  /**
+   * Begins to handle a message. {@link #reportAfterReceipt} holds events until {@link #endReceipt}.
+   */
   public void startReceipt(ArrivedMessage<M> arrival) {
     arriving = arrival;
   }

@@ -9,9 +9,11 @@ import cutline.runtime.process.NodeContext;
 import cutline.runtime.time.StepClock;
 
 /**
- * Says when the application may work again. A handshake takes several steps, and times out if a
- * slow handler fills each of them. So if a peer is disconnected after a very slow step, deliveries,
- * ticks and timers pause until a handshake can have finished.
+ * Pauses a slow application, so that the process can reconnect to its peers.
+ *
+ * <p>A handshake takes several steps. If a slow handler fills each of them, the handshake times
+ * out, again and again. So if a peer is disconnected after a very slow step, deliveries, ticks and
+ * timers wait until a handshake has had time to finish.
  */
 public final class Pause {
 
@@ -33,11 +35,15 @@ public final class Pause {
     }
   }
 
+  /** Returns when messages may be delivered again. That time has usually passed. */
   public long earliestDelivery() {
     return endsAt;
   }
 
-  /** Unlike deliveries, ticks and timers are new work, so they also need a running process. */
+  /**
+   * Returns when ticks and timers may run again. They start new work, so this is {@code NEVER}
+   * during the start-up check, and during a restore that would undo the work.
+   */
   long earliestTimer() {
     return context.status().isRunning() && context.status().restoring() == null ? endsAt : NEVER;
   }

@@ -11,12 +11,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The notes that earlier processes have left about one kind of {@link Trigger}. */
+/**
+ * The poison records that earlier processes have left, for messages or timers; see {@link Trigger}.
+ */
 final class PoisonRecords {
 
   private final BufferedStore store;
 
-  /** What each trigger has done, by the key of its note. */
+  /** Why each trigger is poison, in a few words, by the key of its record. */
   private final Map<String, String> reasons = new TreeMap<>();
 
   PoisonRecords(BufferedStore store, StoreKey kind) throws Store.StoreException {
@@ -29,7 +31,7 @@ final class PoisonRecords {
     return Collections.unmodifiableSet(reasons.keySet());
   }
 
-  /** Returns what this has done to an earlier process; {@code null} if there is no note. */
+  /** Returns why a message or timer is poison; {@code null} if it has no poison record. */
   @Nullable String reason(Trigger trigger) {
     return reasons.isEmpty() ? null : reasons.get(trigger.poisonKey());
   }

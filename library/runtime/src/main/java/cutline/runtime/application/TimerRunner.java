@@ -23,8 +23,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Calls the application for each timer that is due. The timers of one step share its commit.
  *
- * <p>A timer that has stopped or hung a process is <i>blocked</i>. The successor must be able to
- * recognize it, so a timer fires only once it has been committed.
+ * <p>A timer whose handler has crashed or hung a process is {@linkplain cutline.runtime.Trigger
+ * poison}, and later processes block it. They can match a poison record only with a timer that is
+ * in the store, so a timer never fires before it has been committed.
  */
 public final class TimerRunner<M> implements Timed {
 
@@ -32,7 +33,8 @@ public final class TimerRunner<M> implements Timed {
   private static final long RETRY_DELAY = Duration.ofSeconds(1).toNanos();
 
   /**
-   * Once this many retries have failed in a second, the others wait, so that the engine can rest.
+   * Once this many retries have failed within a second, the others wait for the next second.
+   * Otherwise, a large number of failing timers would keep the engine busy all the time.
    */
   private static final int MAX_FAILED_RETRIES = 1_000;
 
@@ -58,8 +60,8 @@ public final class TimerRunner<M> implements Timed {
     this.keyed = keyed;
     this.queue = keyed.timers();
     this.poison = new PoisonRecords(context.store(), StoreKey.POISON_TIMER);
-    for (String note : poison.keys()) {
-      Timer timer = keyed.timer(StoreKey.POISON_TIMER.rest(note));
+    for (String poisonKey : poison.keys()) {
+      Timer timer = keyed.timer(StoreKey.POISON_TIMER.rest(poisonKey));
       if (timer != null) {
         queue.block(timer);
         context.warn(
@@ -71,7 +73,7 @@ public final class TimerRunner<M> implements Timed {
     }
   }
 
-  /** Deletes the notes of the timers that have been retried or canceled. */
+  /** Deletes the poison records of the timers that have been retried or canceled. */
   void deleteOldRecords() {
     if (poison.keys().size() > queue.blocked().size()) {
       List<String> old = new ArrayList<>(poison.keys());
@@ -89,6 +91,9 @@ public final class TimerRunner<M> implements Timed {
     return reasons;
   }
 
+  /**
+   * Lets a blocked timer fire again. Throws an {@link EngineRefusedException} if it isn't blocked.
+   */
   public void retry(String key) {
     Timer timer = keyed.timer(key);
     if (timer == null || !queue.blocked().contains(timer)) {
@@ -104,7 +109,9 @@ public final class TimerRunner<M> implements Timed {
     return Math.max(pause.earliestTimer(), nextTimer(now));
   }
 
-  /** Converts from the timers' clock to the engine's. */
+  /**
+   * Returns when the next timer or retry is due, converted from the timers' clock to the engine's.
+   */
   private long nextTimer(long now) {
 
     Timer first = queue.first();
@@ -136,7 +143,10 @@ public final class TimerRunner<M> implements Timed {
     }
   }
 
-  /** Gives the work its own share of the step's time, so that no other work can starve it. */
+  /**
+   * Repeats {@code work} until it returns {@code false}, or has used its share of the step. The
+   * share counts from now, so timers still fire if calls and messages have made the step late.
+   */
   private void repeat(BooleanSupplier work) {
     StepClock clock = context.step().clock();
     long end = clock.elapsed() + StepClock.TARGET;
@@ -185,7 +195,8 @@ public final class TimerRunner<M> implements Timed {
             });
     if (failure != null) {
       queue.failed(timer, now);
-      // The key isn't in the sentence, because the log limits only repeats of the same sentence.
+      // The log suppresses repeats of the same sentence. So the timer's key goes into the exception
+      // instead. Otherwise, many failing timers would flood the log.
       Exception named = new ExecutionException(timer.description() + " failed", failure);
       context.afterCommit(
           () -> context.listener().failed("a timer was undone, and fires again later", named));

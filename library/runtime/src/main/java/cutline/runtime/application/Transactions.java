@@ -8,7 +8,10 @@ import cutline.runtime.process.NodeContext;
 import cutline.runtime.store.Store;
 import java.util.function.Supplier;
 
-/** The application's side of an epoch: its transactions, and the work that leads to them. */
+/**
+ * The parts of an epoch that call the application: the invoker, and the messages and timers that it
+ * runs.
+ */
 public record Transactions<S, M>(
     ApplicationInvoker<S, M> invoker,
     UndeliveredMessages<M> undelivered,
@@ -39,7 +42,7 @@ public record Transactions<S, M>(
     return new Transactions<>(invoker, undelivered, timers, pause, events);
   }
 
-  /** Ends the application's share of a step. */
+  /** Call this in each step, after the last call to the application. */
   public void endStep(long now) {
     invoker.rethrowBrokenInvariant();
     pause.beginIfTooSlow(now);

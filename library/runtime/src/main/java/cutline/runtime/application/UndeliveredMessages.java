@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * after a restore, the messages that were in flight are undelivered, too. Every snapshot records
  * undelivered messages as in flight, so none is lost.
  *
- * <p>Each start tries a blocked message again, unless an earlier process has left a {@linkplain
- * PoisonRecords note} about it.
+ * <p>After a restart, the process tries each blocked message again, unless the message has a
+ * {@linkplain PoisonRecords poison record}.
  */
 public final class UndeliveredMessages<M> {
 
@@ -47,7 +47,11 @@ public final class UndeliveredMessages<M> {
    */
   private static final int MAX_IN_FLIGHT = 16;
 
-  private record Held<M>(long place, ArrivedMessage<M> arrival) {}
+  /**
+   * An undelivered message. Its {@code position} counts arrivals on all channels, and is its key in
+   * the store.
+   */
+  private record Held<M>(long position, ArrivedMessage<M> arrival) {}
 
   private final NodeContext<?, M> context;
   private final BufferedStore store;
@@ -65,7 +69,7 @@ public final class UndeliveredMessages<M> {
 
   private final PoisonRecords poison;
 
-  private long lastPlace;
+  private long lastPosition;
 
   UndeliveredMessages(
       NodeContext<?, M> context,
@@ -97,6 +101,7 @@ public final class UndeliveredMessages<M> {
     return false;
   }
 
+  /** Blocks a message's channel if the message has a poison record, and returns whether it has. */
   private boolean blockIfPoison(ArrivedMessage<M> arrival) {
     String reason = poison.reason(arrival);
     if (reason != null) {
@@ -111,7 +116,10 @@ public final class UndeliveredMessages<M> {
     return reason != null;
   }
 
-  /** After a {@link MalformedException}, the sender is at fault; otherwise, the application is. */
+  /**
+   * Blocks a channel whose first message has failed. An invalid message is the sender's fault, and
+   * gets a warning. Any other exception is the application's, and is reported with its stack trace.
+   */
   private void block(String from, Exception failure) {
     blocked.put(from, text(failure));
     String sentence =
@@ -129,7 +137,9 @@ public final class UndeliveredMessages<M> {
     return queues.size() > blocked.size();
   }
 
-  /** Tries to deliver one such message, and returns whether there was one. */
+  /**
+   * Tries to deliver one message from a channel that isn't blocked. Returns whether there was one.
+   */
   public boolean deliverNext() {
     if (!canDeliver()) {
       return false;
@@ -161,7 +171,8 @@ public final class UndeliveredMessages<M> {
   }
 
   /**
-   * A channel that is no longer blocked must deliver its waiting messages before it accepts more.
+   * Returns whether the process can take another message from a peer. A blocked channel stores
+   * messages until it is full. Once it is unblocked, it takes no more until it has delivered those.
    */
   public boolean accepts(String peer) {
     return !queues.containsKey(peer) || (isBlocked(peer) && !isFull(peer));
@@ -184,7 +195,7 @@ public final class UndeliveredMessages<M> {
         : "";
   }
 
-  private void save(long place, ArrivedMessage<M> arrival) {
+  private void save(long position, ArrivedMessage<M> arrival) {
     SavedMessage saved =
         SavedMessage.newBuilder()
             .setFrom(arrival.from())
@@ -192,7 +203,7 @@ public final class UndeliveredMessages<M> {
             .setEntry(Math.max(0, arrival.entry()))
             .addAllInFlight(arrival.inFlight().stream().map(SnapshotIds::encode).toList())
             .build();
-    store.put(key(place), SavedInFlight.newBuilder().addMessages(saved).build());
+    store.put(key(position), SavedInFlight.newBuilder().addMessages(saved).build());
   }
 
   private void load() throws Store.StoreException {
@@ -260,8 +271,8 @@ public final class UndeliveredMessages<M> {
   private void enqueue(ArrivedMessage<M> arrival) {
     queues
         .computeIfAbsent(arrival.from(), unused -> new ArrayDeque<>())
-        .add(new Held<>(++lastPlace, arrival));
-    save(lastPlace, arrival);
+        .add(new Held<>(++lastPosition, arrival));
+    save(lastPosition, arrival);
   }
 
   private @Nullable Exception deliverFirst(String from) {
@@ -274,6 +285,10 @@ public final class UndeliveredMessages<M> {
     return failure;
   }
 
+  /**
+   * Reports a delivery, except for a restored message, whose effect the event {@code Resumed}
+   * includes.
+   */
   private void reportReceipt(ArrivedMessage<M> arrival) {
     if (arrival.entry() > 0) {
       events.received(arrival);
@@ -282,7 +297,7 @@ public final class UndeliveredMessages<M> {
 
   private void removeFirst(String from) {
     Held<M> first = queue(from).remove();
-    store.delete(key(first.place()));
+    store.delete(key(first.position()));
     poison.remove(first.arrival().poisonKey());
     blocked.remove(from);
     if (queue(from).isEmpty()) {
@@ -308,7 +323,7 @@ public final class UndeliveredMessages<M> {
     return decode(arrival.from(), arrival.entry(), List.of(), arrival.bytes(), arrival.inFlight());
   }
 
-  /** Decodes a message, unless that has stopped or hung an earlier process. */
+  /** Decodes a message, unless decoding it has crashed or hung an earlier process. */
   public ArrivedMessage<M> decode(
       String from,
       long entry,
@@ -342,8 +357,13 @@ public final class UndeliveredMessages<M> {
     removeFirst(senderOf(id));
   }
 
+  /**
+   * Returns the id by which a user can retry or drop a channel's first message. Positions are
+   * assigned anew at each start, so the id includes the incarnation. Otherwise, an old id could
+   * drop the wrong message.
+   */
   private String firstId(String from) {
-    return events.incarnation() + "." + queue(from).element().place();
+    return events.incarnation() + "." + queue(from).element().position();
   }
 
   private String senderOf(String id) {
@@ -361,8 +381,8 @@ public final class UndeliveredMessages<M> {
         reason instanceof MalformedException ? "" + reason.getMessage() : reason.toString());
   }
 
-  private static String key(long place) {
-    return StoreKey.REPLAY.key(" " + BufferedStore.padded(place, 19));
+  private static String key(long position) {
+    return StoreKey.REPLAY.key(" " + BufferedStore.padded(position, 19));
   }
 
   /** Passes on every message, to be recorded as in flight in a snapshot. */
@@ -374,7 +394,7 @@ public final class UndeliveredMessages<M> {
       if (arrival.inFlight().size() > MAX_IN_FLIGHT) {
         arrival.inFlight().removeFirst();
       }
-      save(each.place(), arrival);
+      save(each.position(), arrival);
       recorder.accept(id, arrival);
     }
   }
@@ -383,12 +403,12 @@ public final class UndeliveredMessages<M> {
     check(queues.keySet().containsAll(blocked.keySet()), "a blocked channel has a message");
     for (Deque<Held<M>> queue : queues.values()) {
       check(!queue.isEmpty(), "only channels with undelivered messages have queues");
-      long place = 0;
+      long position = 0;
       for (Held<M> held : queue) {
         check(
-            place < held.place() && held.place() <= lastPlace,
+            position < held.position() && held.position() <= lastPosition,
             "undelivered messages are stored in order of arrival");
-        place = held.place();
+        position = held.position();
       }
     }
   }

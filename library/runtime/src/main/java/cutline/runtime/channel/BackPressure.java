@@ -6,21 +6,30 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Back pressure on the channel to one peer. Replies are never refused, so a full channel can't slow
- * down the process that fills it. Instead, that process tells its own senders, which tell theirs,
- * and all of them refuse new work.
+ * Back pressure on the channel to one peer.
+ *
+ * <p>Suppose that A sends to B, and B's handler sends a reply to C, whose channel is full. B can't
+ * refuse that reply, because it has already accepted A's message. So B tells A in its
+ * acknowledgements, A tells its own senders, and all of them refuse new work. Otherwise, B's
+ * backlog would grow without limit.
  */
 final class BackPressure {
 
   /** How often a process repeats that a channel is full, in nanoseconds. */
   static final long REPEAT_INTERVAL = Duration.ofMillis(100).toNanos();
 
-  /** Reports expire, because on a non-FIFO channel, an old one may arrive last. */
+  /**
+   * How long a peer's report of pressure counts, in nanoseconds. On a non-FIFO channel, an old
+   * report may arrive last, and would otherwise make us refuse work forever.
+   */
   private static final long LIFETIME = Duration.ofSeconds(5).toNanos();
 
   private final Outbox outbox;
   private final int processes;
+
+  /** The peer's last acknowledgement, which carries its report of pressure. */
   private Acknowledgement report = Acknowledgement.getDefaultInstance();
+
   private long expiry;
 
   /** The channel under pressure that the peer's messages have last led to; {@code null} if none. */
@@ -43,8 +52,9 @@ final class BackPressure {
 
   /**
    * Returns 1 if this channel is full, 2 if the peer's replies fill a channel, and so on; 0 if
-   * there is no pressure. A report that goes around a cycle dies out, because its distance keeps
-   * growing.
+   * there is no pressure. We ignore a distance that is longer than any path in the system.
+   * Otherwise, processes in a cycle could keep passing a report around after the channel has
+   * drained.
    */
   int distance(long now) {
     if (!outbox.hasRoomForMessage()) {
@@ -54,7 +64,7 @@ final class BackPressure {
     return reported > 0 && reported < processes && now < expiry ? reported + 1 : 0;
   }
 
-  /** Notes that a message from the peer has caused a reply on a channel under pressure. */
+  /** Remembers that a message from the peer has caused a reply on a channel under pressure. */
   void leadsTo(BackPressure channel) {
     downstream = channel;
   }

@@ -47,8 +47,9 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Either side, between commits 1 and 2:</b> a record at the dialer only. The next
  *       handshake gives the listener its record.
  *   <li><b>Either side, after commit 2:</b> both records. They don't keep the restarted process
- *       out, because its store contains that start. But its peer may not have noticed the crash,
- *       and then takes it for a second copy, until the transport reports the old connection's end.
+ *       out, because its store contains that incarnation. But its peer may not have noticed the
+ *       crash, and then takes it for a duplicate process, until the transport reports the old
+ *       connection's end.
  * </ul>
  *
  * <p>{@code docs/internals/protocol.md#between-two-branches} has the rules on the wire.
@@ -146,7 +147,7 @@ public final class Handshakes implements Timed {
       }
       history.meet(peer.name());
       if (offer.session().dialed() != null) {
-        establish(peer, offer, now);
+        establish(peer, offer);
         peer.acknowledgeBy(now);
       } else {
         peer.link().answered(offer);
@@ -159,21 +160,22 @@ public final class Handshakes implements Timed {
    * Completes the handshake on this connection and returns the peer; {@code null} if one side
    * hasn't said hello yet, or this process's store is stale.
    */
-  public @Nullable Peer agreed(Session session, long now) {
+  public @Nullable Peer agreed(Session session) {
     Peer peer = offering(session);
     Link.Offer offer = peer == null ? null : peer.link().offer();
     if (peer == null || offer == null || !peer.link().isAnswered()) {
       return null;
     }
     if (peers.staleReport() != null) {
-      session.close(); // Another peer has shown this after the hello was answered.
+      session.close(); // Another peer has reported our store as stale since we answered.
       return null;
     }
-    establish(peer, offer, now);
+    establish(peer, offer);
     return peer;
   }
 
-  private void establish(Peer peer, Link.Offer offer, long now) {
+  /** Makes a connection carry the peer's channels, now that both hellos have been accepted. */
+  private void establish(Peer peer, Link.Offer offer) {
     check(peers.staleReport() == null, "a stale process completes no handshake");
     if (!peer.isConnected()) {
       context.afterCommit(() -> context.listener().connected(peer.name()));
@@ -188,6 +190,7 @@ public final class Handshakes implements Timed {
     check.review(peers);
   }
 
+  /** Handles a peer's hello. A valid one becomes an offer, which {@link #advance} takes up. */
   private void greeted(Session session, Hello hello, long now) {
     hellos.acceptInvitation(hello);
     if (session.dialed() != null && !awaitsHello(session)) {
@@ -200,7 +203,8 @@ public final class Handshakes implements Timed {
       return;
     }
     if (peer.isOtherThan(hello) && peer.link().isOccupied(hello, now)) {
-      // No warning, because the peer may just have restarted. A second copy warns by itself.
+      // Another process has this name. We don't warn, because the peer may just have restarted
+      // before we noticed. If it really is a duplicate, it logs a warning itself.
       hellos.refuse(
           session,
           Hellos.refusal(
@@ -267,6 +271,7 @@ public final class Handshakes implements Timed {
     return dialed != null && peers.get(dialed).link().awaitsHello(session);
   }
 
+  /** Returns the peer on this connection, at any stage of the handshake; {@code null} if none. */
   private @Nullable Peer talkingOn(Session session) {
     String dialed = session.dialed();
     if (dialed != null && awaitsHello(session)) {

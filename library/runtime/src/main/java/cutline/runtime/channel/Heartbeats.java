@@ -6,19 +6,24 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Ends the connections to frozen peers, whose kernels still answer TCP's probes. If both hellos
- * offer it, each side sends a <i>pulse</i> twice a second. A thread other than the engine's does
- * that, so that a busy process isn't taken for a frozen one.
+ * Closes the connections to frozen peers. TCP doesn't notice those, because a frozen process's
+ * kernel still answers keepalives. So if both hellos offer it, each side sends a heartbeat twice a
+ * second. The watchdog's thread sends them, and not the engine's, so that a busy process isn't
+ * taken for a frozen one.
  */
 public final class Heartbeats {
 
-  /** Counts looks and not seconds, so that a pause of this process counts only once. */
-  static final int MAX_SILENT_LOOKS = 10;
+  /**
+   * A connection times out once nothing has arrived for this many checks in a row: five seconds. We
+   * count checks instead of measuring time. Otherwise, after a long pause of our own JVM, every
+   * peer would seem to have timed out.
+   */
+  static final int TIMEOUT_CHECKS = 10;
 
-  /** What the last look has found on a connection. */
-  private record Look(long reads, int silentLooks) {}
+  /** A connection's count of reads at the last check, and for how many checks it hasn't changed. */
+  private record Check(long reads, int idleChecks) {}
 
-  private final Map<Session, Look> sessions = new ConcurrentHashMap<>();
+  private final Map<Session, Check> sessions = new ConcurrentHashMap<>();
   private final boolean isOn;
 
   /** If {@code isOn}, the hellos offer heartbeats, so call {@link #send} twice a second. */
@@ -31,7 +36,7 @@ public final class Heartbeats {
   }
 
   void add(Session session) {
-    sessions.put(session, new Look(0, 0));
+    sessions.put(session, new Check(0, 0));
   }
 
   void remove(Session session) {
@@ -42,12 +47,12 @@ public final class Heartbeats {
     sessions.keySet().forEach(Session::heartbeat);
   }
 
-  /** Looks at each connection, closes those that have been silent, and returns their addresses. */
-  public List<String> closeSilent() {
+  /** Checks each connection, closes those that have timed out, and returns their addresses. */
+  public List<String> closeTimedOut() {
     List<String> closed = new ArrayList<>();
     for (Session session : sessions.keySet()) {
-      Look look = sessions.computeIfPresent(session, Heartbeats::lookAgain);
-      if (look != null && look.silentLooks() == MAX_SILENT_LOOKS) {
+      Check check = sessions.computeIfPresent(session, Heartbeats::checkAgain);
+      if (check != null && check.idleChecks() == TIMEOUT_CHECKS) {
         session.close();
         closed.add(session.remote());
       }
@@ -55,10 +60,13 @@ public final class Heartbeats {
     return closed;
   }
 
-  /** The peer owes no pulse until it can have seen this process's hello. */
-  private static Look lookAgain(Session session, Look last) {
+  /**
+   * Returns the result of one more check. A peer starts its heartbeats only when it sees our hello,
+   * so the checks before we have sent that don't count.
+   */
+  private static Check checkAgain(Session session, Check last) {
     long reads = session.reads();
-    return new Look(
-        reads, reads == last.reads() && session.hasSaidHello() ? last.silentLooks() + 1 : 0);
+    return new Check(
+        reads, reads == last.reads() && session.hasSaidHello() ? last.idleChecks() + 1 : 0);
   }
 }

@@ -10,14 +10,15 @@ import cutline.runtime.wire.Refusal;
 sealed interface HelloVerdict {
 
   /**
-   * One of the two processes is about to follow the other into its epoch, or to join its system.
+   * The logs can't be compared, because the two processes are in different epochs or systems. That
+   * is temporary: one of them has yet to finish a restore, or to join the other's system.
    */
   record OtherEpoch() implements HelloVerdict {}
 
-  /** The peer's own store isn't the newest, or its hello is invalid. */
+  /** The peer's own store is stale, or its hello is invalid. */
   record Refused(Refusal.Code code, String reason) implements HelloVerdict {}
 
-  /** The peer has shown that this process's store isn't the newest. */
+  /** The peer remembers something that this process's store lacks, so our store is stale. */
   record Stale(Peer.StaleReport report) implements HelloVerdict {
 
     static Stale lacksCommits(String reason) {
@@ -33,7 +34,8 @@ sealed interface HelloVerdict {
 
   /**
    * Compares the logs of two processes in the same epoch. Nothing leaves a process before its
-   * commit, so it can't forget an entry that it has sent or acknowledged, unless its store is old.
+   * commit, so a crash can't make it forget an entry that it has sent or acknowledged. If either
+   * side has forgotten one, its store is stale.
    */
   static HelloVerdict on(Hello hello, Peer peer) {
     try {
@@ -80,6 +82,10 @@ sealed interface HelloVerdict {
     return new Welcome(heard);
   }
 
+  /**
+   * Returns whether we know a newer incarnation of the peer, or a different one with the same
+   * number.
+   */
   private static boolean isSuperseded(Hello hello, Peer peer) {
     Incarnation known = peer.incarnation();
     return known != null

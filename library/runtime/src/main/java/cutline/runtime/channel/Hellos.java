@@ -19,17 +19,25 @@ import org.jspecify.annotations.Nullable;
 /** Writes, checks and refuses hellos, for both {@link Handshakes} and probes. */
 public final class Hellos {
 
-  /** What hellos need from the restores, whose decisions spread with them. */
+  /**
+   * The handshake's view of the restore protocol. A member learns from a hello that a restore was
+   * decided.
+   */
   public interface Restores {
 
     /** Returns whether a restore has been decided, so that this process is leaving its epoch. */
     boolean isDecided();
 
+    /**
+     * Decides the restore that this process has prepared for, if the hello comes from its new
+     * epoch.
+     */
     void learn(Hello hello);
 
     /** Returns the value of {@code Hello.complete}. */
     List<CompleteSnapshot> completeSnapshots();
 
+    /** Called when a handshake with a peer is complete. */
     void connected(Peer peer, Hello hello);
   }
 
@@ -40,6 +48,10 @@ public final class Hellos {
   private final StartupCheck check;
   private final Restores restores;
 
+  /**
+   * The sender of the last hello that {@link #refuseAndWarn} has refused, to avoid repeating a
+   * warning.
+   */
   private String lastRefused = "";
 
   Hellos(
@@ -57,7 +69,7 @@ public final class Hellos {
     this.restores = restores;
   }
 
-  /** Returns this process's hello to a peer, or to a rival with its own name. */
+  /** Returns this process's hello to a peer, or to a duplicate process with its own name. */
   Hello.Builder to(String name) {
     Hello.Builder hello =
         Hello.newBuilder()
@@ -101,6 +113,7 @@ public final class Hellos {
     context.afterCommit(() -> session.greet(built));
   }
 
+  /** Sends a hello after the commit, and then closes the connection. */
   void sendLast(Session session, Hello.Builder hello) {
     send(session, hello);
     context.afterCommit(session::close);
@@ -111,7 +124,9 @@ public final class Hellos {
   }
 
   /**
-   * Lets a blank process join the sender's system. Call this before anything else reads the hello.
+   * If this process is uninitialized and the sender has added it as a peer, adopts the sender's
+   * system and epoch. Call this before judging the hello, which would otherwise seem to come from
+   * another system or epoch.
    */
   void acceptInvitation(Hello hello) {
     boolean isBehind =
@@ -156,6 +171,8 @@ public final class Hellos {
       return new HelloVerdict.Stale(new Peer.StaleReport(StaleCause.MISSING_INCARNATION, reason));
     }
     restores.learn(hello);
+    // A peer is in a later epoch only if we have prepared for that restore. If we know of no such
+    // restore, our store has lost it. An uninitialized process is exempt: it hasn't joined yet.
     boolean isProvisional = hello.getBlank() || local.isUninitialized();
     if (hello.getEpoch() > local.epoch() && !restores.isDecided() && !isProvisional) {
       return HelloVerdict.Stale.lacksCommits(
@@ -178,14 +195,14 @@ public final class Hellos {
     context.afterCommit(() -> session.refuse(built));
   }
 
-  /** Refuses a hello with a warning, unless the peer's earlier attempts have ended alike. */
+  /** Refuses a hello with a warning, unless we have already warned of the same reason. */
   void refuseAndWarn(Session session, Hello hello, Refusal.Builder refusal) {
     refuse(session, refusal);
     Peer peer = peerNamed(hello.getFrom());
     boolean isRepeated =
         refusal.getCode() == Refusal.Code.NOT_A_PEER && hello.getFrom().equals(lastRefused);
     lastRefused = hello.getFrom();
-    if (peer == null ? !isRepeated : noteReason(peer, refusal)) {
+    if (peer == null ? !isRepeated : isNewReason(peer, refusal)) {
       warn(
           refusal.getCode(),
           "%s refused a connection from %s (%s): %s"
@@ -203,34 +220,41 @@ public final class Hellos {
    */
   void reportRefusal(Session session, @Nullable Peer by, Refusal refusal) {
     String reason = Untrusted.line(refusal.getReason());
-    boolean isNews =
+    boolean isNew =
         by == null
             || switch (refusal.getCode()) {
               case NOT_READY, NOT_A_PEER, CONNECTED, OUTDATED, FENCED -> false;
-              default -> noteReason(by, refusal);
+              default -> isNewReason(by, refusal);
             };
-    if (isNews) {
+    if (isNew) {
       warn(
           refusal.getCode(),
           "%s was refused by %s: %s".formatted(context.name(), session.remote(), reason));
     }
   }
 
-  /** Processes of two systems refuse each other in both directions, which is one problem. */
-  private static boolean noteReason(Peer peer, RefusalOrBuilder refusal) {
+  /**
+   * Remembers a refusal's reason, and returns whether it is new. Processes of two systems refuse
+   * each other in both directions, in different words. That is one problem, so all such refusals
+   * count as the same reason.
+   */
+  private static boolean isNewReason(Peer peer, RefusalOrBuilder refusal) {
     return peer.link()
-        .noteReason(refusal.getOtherSystem() ? "" : Untrusted.line(refusal.getReason()));
+        .addReason(refusal.getOtherSystem() ? "" : Untrusted.line(refusal.getReason()));
   }
 
   private void warn(Refusal.Code code, String sentence) {
-    boolean isStranger = code == Refusal.Code.WRONG_IDENTITY;
+    boolean isMismatch = code == Refusal.Code.WRONG_IDENTITY;
     context.warn(
-        new Warning(isStranger ? Warning.Kind.WRONG_IDENTITY : Warning.Kind.REFUSED, sentence));
+        new Warning(isMismatch ? Warning.Kind.WRONG_IDENTITY : Warning.Kind.REFUSED, sentence));
   }
 
-  /** Only the process that dials for the channels reports this, so that it is reported once. */
+  /**
+   * Reports that a peer can't be reached. Either process may probe the other, so to avoid a second
+   * warning, only the one that dials for the channels reports this.
+   */
   void reportUnreachable(Peer peer, DialFailure failure) {
-    if (peer.link().dials() && peer.link().noteReason(failure.reason())) {
+    if (peer.link().dials() && peer.link().addReason(failure.reason())) {
       String sentence =
           "%s cannot reach %s: %s".formatted(context.name(), peer.name(), failure.reason());
       context.afterCommit(() -> context.listener().unreachable(peer.name(), failure, sentence));

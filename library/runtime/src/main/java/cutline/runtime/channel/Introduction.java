@@ -47,7 +47,10 @@ record Introduction(
     return hello.getIncarnation() < 1 ? "it names no incarnation" : null;
   }
 
-  /** Returns whether the sender is a process that this one may have yet to add. */
+  /**
+   * Returns whether the sender belongs to our system, but isn't among our peers. That is normal
+   * while a node is being added, until this process has been restarted with the new list.
+   */
   boolean isUnlisted() {
     return context.config().isLibrary()
         && context.topology().index(hello.getFrom()) < 0
@@ -56,8 +59,9 @@ record Introduction(
   }
 
   /**
-   * Returns whether this process may join the sender's system. A founder is never invited, so it
-   * can't get in on a store that is empty by mistake.
+   * Returns whether this process is uninitialized, and the sender invites it to join its system.
+   * Only joining nodes are invited. So an initial member that has lost its store can't come back
+   * empty by posing as one.
    */
   boolean isInvitation() {
     return local.isUninitialized()
@@ -68,8 +72,10 @@ record Introduction(
   }
 
   /**
-   * Returns whether the sender shows that another system has replaced this one, or the reverse. An
-   * empty store shows no such thing, and neither does a process that has just been added.
+   * Returns whether the sender belongs to another system that uses our process names. That happens
+   * if a new system was started from a saved snapshot, and part of the old one is still running. An
+   * uninitialized process or a joining node doesn't count, so one that is set up wrongly can't hold
+   * up a running system.
    */
   boolean isOfOtherSystem() {
     boolean isEmptyStore = (hello.getBlank() || local.isUninitialized()) && hasSameChosenName();
@@ -80,14 +86,21 @@ record Introduction(
         && !isMerger();
   }
 
-  /** Returns whether one of the two processes is blank, and may still be invited by somebody. */
+  /**
+   * Returns whether one of the two processes is uninitialized, and may still be invited. Until
+   * then, it knows only the name that the user chose for the system, and not the origin.
+   */
   private boolean mayBeInvited() {
     return hello.getBlank()
         ? local.isUninitialized() || peer == null || peer.isJoining()
         : local.isUninitialized() && hello.getInvites();
   }
 
-  /** A real newcomer has the old processes as its founders, so it never invites one. */
+  /**
+   * Returns whether each side lists the other as a joining node. Then both have already run as
+   * separate systems, which must not merge. A real joining node lists the older processes as
+   * initial members.
+   */
   private boolean isMerger() {
     return peer != null && peer.isJoining() && hello.getInvites();
   }

@@ -30,8 +30,9 @@ public final class Link {
   public static final long HELLO_TIMEOUT = Duration.ofSeconds(5).toNanos();
 
   /**
-   * After a connection ends, other copies of the peer are refused for this long, so that the peer
-   * itself can reconnect. A successor that has claimed the peer's database needn't wait for that.
+   * After a connection ends, we refuse other processes with the peer's name for this long. The peer
+   * may still be running, and a duplicate could otherwise take its place before it reconnects. A
+   * standby that has claimed the peer's database needn't wait, because it has fenced the peer.
    */
   private static final long RESERVATION_TIME = 2 * MAX_REDIAL_DELAY;
 
@@ -54,7 +55,7 @@ public final class Link {
   /** This process has reached the peer and said hello. */
   private record AwaitingHello(Session session, long deadline) implements State {}
 
-  /** The peer's hello is valid. The handshake continues once this process trusts its own state. */
+  /** The peer's hello is valid. The handshake continues once the start-up check allows it. */
   private record Offered(Offer offer) implements State {}
 
   /** This process has answered the peer's hello. The peer's next frame completes the handshake. */
@@ -75,7 +76,12 @@ public final class Link {
   /** When the {@link #RESERVATION_TIME} after the last connection ends. */
   private long reservedUntil = AT_ONCE;
 
+  /**
+   * How many dials have ended since the last entry arrived. Each doubles the delay before the next.
+   */
   private int failures;
+
+  /** The last few reasons for being disconnected that the log has shown; see {@link #addReason}. */
   private final SequencedSet<String> reported = new LinkedHashSet<>();
 
   /** Whether the last attempt to dial has reached nobody. */
@@ -116,10 +122,10 @@ public final class Link {
   }
 
   /**
-   * Notes a reason why there is no connection, and returns whether it is new, so that a lasting
+   * Remembers a reason why there is no connection, and returns whether it is new, so that a lasting
    * problem is reported only once. Reasons can alternate, because both processes may be dialing.
    */
-  boolean noteReason(String reason) {
+  boolean addReason(String reason) {
     boolean isNew = reported.add(reason);
     if (reported.size() > MAX_REPORTED) {
       reported.removeFirst();
@@ -195,10 +201,15 @@ public final class Link {
     return session != null;
   }
 
-  boolean isOccupied(Hello newcomer, long now) {
-    return session != null || (!newcomer.getClaimed() && now < reservedUntil);
+  /**
+   * Returns whether the peer's last incarnation is connected or may reconnect, so another must
+   * wait.
+   */
+  boolean isOccupied(Hello hello, long now) {
+    return session != null || (!hello.getClaimed() && now < reservedUntil);
   }
 
+  /** Completes the handshake: the offered connection replaces the current {@link #session}. */
   void establish(Offer agreed) {
     check(dials ? state instanceof Offered : isAnswered(), "a session starts after both hellos");
     disconnect();
@@ -223,6 +234,7 @@ public final class Link {
     return true;
   }
 
+  /** Closes the current {@link #session}, and returns whether there was one. */
   boolean disconnect() {
     Session old = session;
     session = null;
@@ -232,7 +244,10 @@ public final class Link {
     return old != null;
   }
 
-  /** Closes the connection of an unfinished handshake, whose hellos are no longer true. */
+  /**
+   * Closes the connection of an unfinished handshake, because our system or epoch has changed since
+   * it began.
+   */
   void abandonHandshake() {
     Offer offer = offer();
     Session unfinished =

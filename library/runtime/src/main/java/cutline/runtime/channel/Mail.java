@@ -40,7 +40,10 @@ public sealed interface Mail {
 
   record Closed(Session session) implements SessionEvent {}
 
-  /** {@code last} is the last acknowledgement; {@code null} if none has arrived. */
+  /**
+   * A batch of entries and acknowledgements from one connection. {@code last} is the last
+   * acknowledgement; {@code null} if none has arrived.
+   */
   record Arrived(
       Session session,
       List<Numbered> entries,
@@ -48,6 +51,7 @@ public sealed interface Mail {
       @Nullable Acknowledgement last)
       implements Mail {}
 
+  /** An entry that has arrived, with its {@link LogDigest} and the size of its frame. */
   record Numbered(Entry entry, long digest, int bytes) {}
 
   /**

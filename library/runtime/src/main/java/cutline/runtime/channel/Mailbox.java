@@ -42,6 +42,10 @@ public final class Mailbox {
     }
   }
 
+  /**
+   * Drops all waiting events, and ignores later ones. A closed mailbox means that the engine has
+   * halted.
+   */
   public void close() {
     closed = true;
     mail.clear();

@@ -73,10 +73,19 @@ public final class Outbox {
   private final boolean isFifo;
 
   // Positions in the log, in ascending order; see checkPositions.
+  /** The entries that the receiver has committed. */
   private SequenceSet acknowledged = new SequenceSet(0);
+
+  /** The acknowledged entries, and those that were sent on the current connection. */
   private SequenceSet transmitted = new SequenceSet(0);
+
+  /** The last entry that is ready in memory. Later committed entries are only in the store. */
   private long loaded;
+
+  /** The last entry that is durable. */
   private long committed;
+
+  /** The last entry that has been appended. */
   private long last;
 
   /** The entries after {@link #committed}. */
@@ -184,7 +193,9 @@ public final class Outbox {
         && bytes(Kind.MESSAGE) <= 2 * MAX_BACKLOG_BYTES;
   }
 
-  /** Leaves out the messages that are only in the store. */
+  /**
+   * Returns the frames of the unacknowledged messages, except for those that are only in the store.
+   */
   public List<byte[]> unacknowledgedMessages() {
     return Stream.concat(held.stream(), fresh.stream())
         .filter(entry -> entry.kind() == Kind.MESSAGE && !acknowledged.contains(entry.number()))
@@ -218,9 +229,9 @@ public final class Outbox {
   }
 
   /**
-   * Reads entries from the store while there is room. The caller must commit {@link
-   * #acknowledged()} before it sends them. Then a restart loads at least as far, and can check what
-   * the peer has received.
+   * Reads entries from the store while there is room in memory. The caller must commit {@link
+   * #acknowledged()} before it sends them. Otherwise, a restart could fill its memory with older
+   * entries, and load fewer than were sent. The peer's hello would then make our store look stale.
    */
   void refill(BufferedStore store) throws Store.StoreException {
     while (canRefill()) {
@@ -318,6 +329,7 @@ public final class Outbox {
     return sum;
   }
 
+  /** Returns whether the receiver reports gaps on a FIFO channel, which breaks the protocol. */
   public boolean isOutOfOrder(SequenceSet received) {
     return isFifo && received.highest() > received.upTo();
   }
@@ -330,6 +342,7 @@ public final class Outbox {
     return !received.containsAll(acknowledged);
   }
 
+  /** Drops the received entries from memory, and lets later ones into the {@link #WINDOW}. */
   public void acknowledge(SequenceSet received) {
     check(received.highest() <= loaded, "only entries that may have been sent are acknowledged");
     for (OutboxEntry entry : held) {
@@ -355,6 +368,7 @@ public final class Outbox {
     checkPositions();
   }
 
+  /** Starts over on a new connection: queues every entry that the receiver doesn't have. */
   public void resume(SequenceSet received) {
     acknowledge(received);
     transmitted = new SequenceSet(0);
@@ -369,6 +383,7 @@ public final class Outbox {
     admit();
   }
 
+  /** Queues the entries that now fit into the {@link #WINDOW} for sending. */
   private void admit() {
     while (!beyond.isEmpty() && isWithinWindow(beyond.element())) {
       admit(beyond.remove());
@@ -385,17 +400,22 @@ public final class Outbox {
     }
   }
 
+  /** Returns the queue whose head is due first. */
   private Queue<OutboxEntry> first() {
     OutboxEntry early = earlier.peek();
     OutboxEntry late = next.peek();
     return early != null && (late == null || FIRST_DUE.compare(early, late) < 0) ? earlier : next;
   }
 
+  /**
+   * Returns when the next entry may be sent; {@code NEVER} if there is none, or the window is full.
+   */
   long nextDue() {
     OutboxEntry first = first().peek();
     return first == null || bytesInFlight >= WINDOW_BYTES ? NEVER : first.due();
   }
 
+  /** Adds the frames that are due to {@code into}, and counts them as sent. */
   public void transmit(long now, List<byte[]> into) {
     while (nextDue() <= now) {
       OutboxEntry entry = first().remove();
@@ -464,11 +484,11 @@ public final class Outbox {
     BitSet queued = new BitSet();
     for (Queue<OutboxEntry> queue : List.of(beyond, next, earlier)) {
       for (OutboxEntry entry : queue) {
-        int place = (int) (entry.number() - acknowledged());
+        int offset = (int) (entry.number() - acknowledged());
         check(
-            !transmitted.contains(entry.number()) && !queued.get(place),
+            !transmitted.contains(entry.number()) && !queued.get(offset),
             "no entry is queued twice");
-        queued.set(place);
+        queued.set(offset);
       }
     }
     check(queued.cardinality() == loaded - transmitted.count(), "every unsent entry is queued");

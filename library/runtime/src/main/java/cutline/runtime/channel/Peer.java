@@ -89,7 +89,7 @@ public final class Peer {
   private static final int MAX_CONTROL_ENTRIES = 1_000;
 
   /**
-   * A peer's proof that this process's store isn't the newest.
+   * A peer's report that this process's store is stale.
    *
    * @param reason the details, in a sentence. It is only shown, so it can be reworded
    */
@@ -114,14 +114,22 @@ public final class Peer {
   private final BackPressure pressure;
   private final Link link;
   private final boolean comesInOrder;
+
+  /** Whether the peer was added to the running system, and so isn't an initial member. */
   private final boolean isAdded;
 
   /** The system's processes according to the peer's last hello; empty if it hasn't said. */
   private List<String> processes = List.of();
 
+  /** The numbers of the peer's entries that have taken effect here. */
   private SequenceSet received = new SequenceSet(0);
+
   private long receivedDigest;
 
+  /**
+   * The peer's incarnation at the last handshake; {@code null} if the two have never been
+   * connected.
+   */
   private @Nullable Incarnation incarnation;
 
   private @Nullable StaleReport staleReport;
@@ -129,6 +137,7 @@ public final class Peer {
   /** The number of the last snapshot whose decision wasn't sent to the peer; 0 if none. */
   private long missedDecision;
 
+  /** Whether a durable field of this class has changed since the last commit. */
   private boolean changed;
 
   /**
@@ -137,11 +146,13 @@ public final class Peer {
    */
   private long acknowledgeBy = NEVER;
 
+  /** How many markers have arrived since our last acknowledgement. */
   private int owedMarkers;
 
   /** Whether the last acknowledgement has said that this process accepts no more messages. */
   private boolean hasReportedStop;
 
+  /** The frames that {@link #sendUnlogged} has queued. */
   private final List<byte[]> unlogged = new ArrayList<>();
 
   /** Loads the channels to and from the process with this index. */
@@ -176,12 +187,12 @@ public final class Peer {
     return name;
   }
 
-  /** Only for the handshake, which compares the logs and drives the link. */
+  /** Returns the link to the peer. Only handshakes and probes need it. */
   Link link() {
     return link;
   }
 
-  /** Only for the handshake, like {@link #link}. */
+  /** Returns the log of entries to the peer. Only hellos need it, to compare it with the peer's. */
   Outbox outbox() {
     return outbox;
   }
@@ -244,7 +255,9 @@ public final class Peer {
     return pressure.distance(now) > 0;
   }
 
-  /** Notes that a message from this peer has caused a reply to a peer that is under pressure. */
+  /**
+   * Remembers that a message from this peer has caused a reply to a peer that is under pressure.
+   */
   public void causedReplyTo(Peer congested) {
     pressure.leadsTo(congested.pressure);
   }
@@ -280,7 +293,10 @@ public final class Peer {
     return changed || outbox.isChanged();
   }
 
-  /** Also deletes acknowledged entries, and saves the number of the last one in the same commit. */
+  /**
+   * Adds the channels' changes to the next commit. Acknowledged entries are deleted in the same
+   * commit that stores the acknowledged number. Otherwise, a restart would find a gap in the log.
+   */
   void save(BufferedStore store, SnapshotMachine<?> machine) throws Store.StoreException {
     if (isChanged() || outbox.hasAcknowledgedChunk()) {
       put(store, machine);
@@ -367,6 +383,7 @@ public final class Peer {
     return number > 0 && number - received.upTo() <= (comesInOrder ? 1 : SequenceSet.SPAN);
   }
 
+  /** Marks an entry as received. That is committed together with the entry's effect. */
   public void receive(Mail.Numbered numbered) {
     long number = numbered.entry().getNumber();
     check(
@@ -386,7 +403,8 @@ public final class Peer {
     long delay =
         switch (entry.getContentCase()) {
           case MESSAGE -> 0;
-          // With too many unacknowledged markers, the sender would consider this process lagging.
+          // A sender leaves us out of snapshots if we owe it too many acknowledgements (see
+          // isLagging), so we stop delaying them long before that.
           case MARKER ->
               ++owedMarkers < MAX_CONTROL_ENTRIES / 10 ? MARKER_ACKNOWLEDGEMENT_DELAY : 0;
           default -> ACKNOWLEDGEMENT_DELAY;
@@ -394,6 +412,7 @@ public final class Peer {
     acknowledgeBy(now + delay);
   }
 
+  /** Makes sure that an acknowledgement leaves by this time. */
   public void acknowledgeBy(long deadline) {
     acknowledgeBy = Math.min(acknowledgeBy, deadline);
   }
@@ -422,14 +441,14 @@ public final class Peer {
   }
 
   /**
-   * {@code ownStopReason} says why this process accepts no more messages from the peer; empty if it
-   * does.
+   * Sends the acknowledgement and the entries that are due. Call this only after a commit. {@code
+   * ownStopReason} says why this process accepts no more messages from the peer; empty if it does.
    */
   public void transmit(long now, String ownStopReason) {
     Session session = link.session();
     boolean hasStopped = !ownStopReason.isEmpty();
     if (hasStopped != hasReportedStop) {
-      acknowledgeBy(now); // The peer's snapshots depend on it.
+      acknowledgeBy(now); // The peer refuses snapshots while we accept no messages.
     }
     if (session == null || nextTransmission() > now) {
       return;
@@ -485,7 +504,11 @@ public final class Peer {
     processes = names;
   }
 
-  /** A newcomer has missed all snapshots so far, and would find the next one's number too high. */
+  /**
+   * Arranges to tell a joining node that our snapshots up to {@code lastSnapshot} are decided. It
+   * has seen none of them, so it would otherwise reject our next snapshot, whose number is too far
+   * ahead.
+   */
   public void missesEarlierDecisions(long lastSnapshot) {
     if (isJoining() && outbox.last() == 0) {
       missesDecision(lastSnapshot);
@@ -510,7 +533,9 @@ public final class Peer {
     outbox.resume(heard);
   }
 
-  /** Returns how the peer has shown that this process's store is stale; {@code null} if not. */
+  /**
+   * Returns the peer's report that this process's store is stale; {@code null} if there is none.
+   */
   @Nullable StaleReport staleReport() {
     return staleReport;
   }

@@ -107,7 +107,9 @@ public final class PeerSet implements Iterable<Peer> {
     return owesAcknowledgement && dueAt() > now;
   }
 
-  /** Notes which processes a peer has listed in its hello. */
+  /**
+   * Remembers which processes a peer's hello lists, and reports it if the nodes' lists now differ.
+   */
   void heardOfProcesses(Peer peer, Hello hello) {
     if (!peer.processes().equals(hello.getProcessesList())) {
       peer.setProcesses(hello.getProcessesList());
@@ -151,7 +153,9 @@ public final class PeerSet implements Iterable<Peer> {
     return peers.stream().allMatch(Peer::isConnected);
   }
 
-  /** Returns how a peer has shown that this process's store isn't the newest, if one has. */
+  /**
+   * Returns any peer's report that this process's store is stale; {@code null} if there is none.
+   */
   Peer.@Nullable StaleReport staleReport() {
     return peers.stream().map(Peer::staleReport).filter(Objects::nonNull).findFirst().orElse(null);
   }

@@ -43,6 +43,7 @@ public final class ReadThrottle {
     }
   }
 
+  /** Subtracts the size of frames that have been handled, and resumes reading if there is room. */
   public void remove(int count) {
     if (size.addAndGet(-count) <= limit && paused) {
       paused = false;

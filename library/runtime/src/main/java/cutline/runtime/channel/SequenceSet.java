@@ -21,6 +21,10 @@ public final class SequenceSet {
   /** Bit {@code i} is set if the number {@code base + 1 + i} has been received. */
   private BitSet above = new BitSet(0);
 
+  /**
+   * The number before the first bit of {@link #above}. It trails {@link #upTo}, so the bits rarely
+   * need shifting.
+   */
   private long base;
 
   public SequenceSet(long upTo) {

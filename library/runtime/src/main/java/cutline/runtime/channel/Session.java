@@ -25,15 +25,21 @@ public final class Session implements Transport.Receiver {
   /** Lets the process start on the first entries while more are being decoded. */
   private static final int MAX_ENTRIES_PER_MAIL = 256;
 
-  private static final List<byte[]> PULSE =
+  private static final List<byte[]> HEARTBEAT =
       List.of(Frame.newBuilder().setPulse(true).build().toByteArray());
 
   private final Connection connection;
   private final Mailbox mailbox;
   private final ReadThrottle unhandled;
+
+  /** Whether the other side's hello has arrived. */
   private boolean greeted;
+
+  /** Whether our own hello has been sent. The watchdog's thread reads this. */
   private volatile boolean hasSaidHello;
+
   private boolean refused;
+  // What has arrived since the last batchEnd.
   private List<Mail.Numbered> entries = new ArrayList<>();
   private SequenceSet acknowledged = new SequenceSet(0);
   private @Nullable Acknowledgement last;
@@ -66,7 +72,7 @@ public final class Session implements Transport.Receiver {
   public void received(byte[] frame) throws MalformedException {
     Frame parsed = WireMessages.parse(frame);
     if (parsed.hasPulse() && mailbox.heartbeats().isOn()) {
-      return; // Another thread sends these, so they can come at any time.
+      return; // A heartbeat. The peer's watchdog sends these, so they may come at any time.
     } else if (refused) {
       throw new MalformedException("a frame after a refusal");
     }
@@ -130,6 +136,10 @@ public final class Session implements Transport.Receiver {
     mailbox.post(new Mail.Closed(this));
   }
 
+  /**
+   * Frees an entry's share of {@link #MAX_UNHANDLED}. Call this once for each entry that has
+   * arrived.
+   */
   public void handled(Mail.Numbered entry) {
     unhandled.remove(ReadThrottle.weight(entry.bytes()));
   }
@@ -147,7 +157,7 @@ public final class Session implements Transport.Receiver {
     if (mailbox.heartbeats().isOn()) {
       whole.setPulse(true);
     } else {
-      whole.clearClaimed(); // Only the library's nodes have successors that stand by.
+      whole.clearClaimed(); // Only the library's nodes have standby nodes.
     }
     connection.send(List.of(Frame.newBuilder().setHello(whole).build().toByteArray()));
     hasSaidHello = true;
@@ -158,7 +168,7 @@ public final class Session implements Transport.Receiver {
   }
 
   void heartbeat() {
-    connection.send(PULSE);
+    connection.send(HEARTBEAT);
   }
 
   long reads() {

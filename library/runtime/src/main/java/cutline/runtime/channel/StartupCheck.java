@@ -129,6 +129,9 @@ public final class StartupCheck {
    */
   private final Map<String, Probe> probes = new TreeMap<>();
 
+  /**
+   * Whether the store isn't at its recorded location. It stays moved until {@link #recordLocation}.
+   */
   private boolean isMoved;
 
   /** Whether the process has left {@code PROBING} before. From then on, peers may come and go. */
@@ -324,7 +327,7 @@ public final class StartupCheck {
     }
   }
 
-  /** Notes that a process of another system runs under this peer's name. */
+  /** Remembers that a process of another system runs under this peer's name. */
   void sawOtherSystem(Peer peer, long now) {
     if (!peer.isConnected()) {
       probe(peer.name()).hasOtherSystem = true;
@@ -359,6 +362,8 @@ public final class StartupCheck {
       if (probe.dueAt(peers) <= now) {
         probe.link.dialing();
         probe.hasDialed = true;
+        // After a miss at one address, the dial is patient: it waits for the next address, even if
+        // that is slow.
         links.dial(probe.name, true, probe.misses > 0 && probe.misses < probe.addresses());
       }
     }
@@ -443,7 +448,7 @@ public final class StartupCheck {
    */
   private void answer(Session session, Hello probe, PeerSet peers, Hellos hellos, long now) {
     if (probe.getFrom().equals(probe.getTo()) && peers.staleReport() != null) {
-      // A process with our name is looking for a duplicate. We are stale, so we stay silent.
+      // A process with our name is looking for a duplicate. We are stale, so we don't answer.
       // Otherwise, we would hold up the process that has the right store.
       session.close();
       return;
@@ -463,7 +468,8 @@ public final class StartupCheck {
    * {@code null} if the probe had already ended, or if a handshake has brought a newer hello.
    *
    * @param ifDuplicate the result if the probe has looked for a duplicate of this process. Then it
-   *     only matters whether one is there, so this method notes that, and returns {@code null}
+   *     only matters whether one is there, so this method stores that result, and returns {@code
+   *     null}
    */
   private @Nullable Peer end(Session session, Answer ifDuplicate, PeerSet peers, long now) {
     String name = session.dialed();
@@ -551,14 +557,17 @@ public final class StartupCheck {
       return Math.max(link.dialAt(), lastContact + REFRESH_INTERVAL);
     }
 
-    /** A dial fails only if it has reached none of the peer's addresses. */
+    /**
+     * Marks the peer as absent. A dial fails only if it has reached no address, so all count as
+     * missed.
+     */
     void unreachable(long now) {
       misses = addresses();
       heard(Answer.ABSENT, "can't be reached", now);
     }
 
     /**
-     * Notes an answer. A peer with standby nodes has several addresses, and the wrong process may
+     * Stores an answer. A peer with standby nodes has several addresses, and the wrong process may
      * answer at one of them. So the peer counts as absent only after a miss at each address.
      * Otherwise, we could skip a peer that is running, and knows that our store is stale.
      */
@@ -633,7 +642,10 @@ public final class StartupCheck {
             : "start anew from a saved snapshot");
   }
 
-  /** An empty store that has been refused has still met no peer, so it counts as empty again. */
+  /**
+   * Returns whether this store has never been connected to a peer. That stays true if an empty
+   * store is refused and restarted, so the operator gets the same advice each time.
+   */
   private static boolean wasStoreEmpty(PeerSet peers) {
     return peers.list().stream().allMatch(peer -> peer.incarnation() == null);
   }

@@ -46,6 +46,9 @@ public final class WireMessages {
     return Untrusted.parse(Frame.parser(), bytes);
   }
 
+  /**
+   * Returns an encoded message, or throws an {@link IllegalArgumentException} if it is too large.
+   */
   public static byte[] requireFit(byte[] encoded) {
     if (encoded.length > MAX_MESSAGE) {
       throw new IllegalArgumentException(
@@ -94,6 +97,7 @@ public final class WireMessages {
     return frame;
   }
 
+  /** Returns the ids of the snapshots whose cut the sender had passed when it sent this message. */
   public static List<SnapshotId> carried(Topology topology, Entry entry) throws MalformedException {
     if (entry.getRecordedCount() == 0) {
       return List.of();
@@ -228,7 +232,8 @@ public final class WireMessages {
     for (int from : topology.incoming(topology.index(process))) {
       incoming.add(topology.name(from));
     }
-    // A process that takes over from another can inherit messages from itself.
+    // A process may also report a channel from itself. If it has inherited a removed node's state,
+    // it has inherited the messages that were in flight between the two.
     Set<String> others = new TreeSet<>(reported);
     others.remove(process);
     if (!others.equals(incoming)) {

@@ -26,7 +26,8 @@ public interface MessageCodec<S, M> {
 
   /**
    * Returns whether a keyed value is certainly still what {@code bytes} hold, so that it needs no
-   * check. Comparing encodings isn't enough for a codec that might leave out a field.
+   * check. If a codec might leave out a field, it must return {@code false}: equal encodings would
+   * hide a change to that field, and the change would be lost.
    */
   default <V> boolean isEncodedAs(V value, Class<V> type, byte[] bytes) {
     return false;

@@ -113,15 +113,20 @@ public final class PrivateFiles {
     return hasFixedPermissions(directory);
   }
 
+  /**
+   * Returns whether a directory's file system ignores permissions. It finds out with a temporary
+   * file.
+   */
   private static boolean hasFixedPermissions(Path directory) throws IOException {
     Path probe;
     try {
       probe = Files.createTempFile(directory, ".", ".probe");
     } catch (FileSystemException e) {
-      return false; // If in doubt, protect the secret.
+      return false; // We can't tell, so assume that the user can fix the permissions.
     }
     try {
-      // Temporary files start out private. Somebody could have replaced this one with a link.
+      // A temporary file is created private, so if it is exposed, the file system ignores
+      // permissions. We don't follow links, because another user could fake that result with one.
       return isPosix(probe)
           ? Files.isRegularFile(probe, NOFOLLOW_LINKS) && isExposed(probe)
           : !tryRestrict(probe);
@@ -215,6 +220,7 @@ public final class PrivateFiles {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
+  /** Returns the Windows accounts that may have access to a private file. */
   private static List<UserPrincipal> trusted(Path path) throws IOException {
     List<UserPrincipal> trusted = new ArrayList<>(ownersOfHome());
     trusted.add(Files.getOwner(path));

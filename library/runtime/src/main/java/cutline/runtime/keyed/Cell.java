@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 /** An entry of {@link KeyedState} in memory. Only the {@link ChangeLog} changes it. */
 final class Cell {
 
-  /** Added to each entry's size in the log. It keeps {@link Segments} small if entries are tiny. */
+  /**
+   * Added to each entry's size in the log. Without it, a log of tiny entries could hold a great
+   * many old versions before it is compacted, and {@link Segments} needs a slot for each.
+   */
   private static final int OVERHEAD = 32;
 
   private final String key;
@@ -24,7 +27,9 @@ final class Cell {
     return key;
   }
 
-  /** Returns {@code null} once the entry is removed. If its key returns, that is a new cell. */
+  /**
+   * Returns {@code null} once the entry is removed. If the key is put again, it gets a new cell.
+   */
   byte @Nullable [] value() {
     return value;
   }

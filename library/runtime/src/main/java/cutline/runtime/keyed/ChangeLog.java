@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A chunk is a {@link KeyedEntries}, in which an entry without a value is a removal. Only the
  * oldest chunks are ever deleted, in the commit that writes their live entries again. So a removal
- * outlasts every value that it has removed.
+ * is never deleted before the older values of its key, which would otherwise reappear at the next
+ * start.
  *
  * <p>An older store has a <i>row</i> for each entry, under the same prefix. A row's key has a space
  * after the name of its map. A chunk's key has none, so the versions that wrote rows refuse a store
@@ -33,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class ChangeLog {
 
   /**
-   * A commit rewrites about this many bytes for each changed byte. So the log grows by at most a
-   * quarter of the live entries until all of them have been rewritten.
+   * During compaction, a commit rewrites about this many old bytes for each byte that has changed.
+   * That spreads the work over many commits, and the log grows by at most a quarter of the live
+   * entries before all of them have been rewritten.
    */
   private static final int REWRITE_RATIO = 4;
 
@@ -79,6 +81,7 @@ final class ChangeLog {
     nextNumber = number + 1;
   }
 
+  /** Changes an entry in memory only, and returns its cell. */
   private Cell apply(String key, byte @Nullable [] value) {
     Cell cell = cells.computeIfAbsent(key, Cell::new);
     liveBytes -= cell.liveBytes();
@@ -116,7 +119,7 @@ final class ChangeLog {
         && cell.value() != null
         && value != null
         && cell.value().length == value.length) {
-      // A new array would lengthen the garbage collector's pauses, which would have to copy it.
+      // Reuses the array. The garbage collector would have to copy a new one, and pause longer.
       System.arraycopy(value, 0, cell.value(), 0, value.length);
     } else {
       cell = apply(key, value == null ? null : value.clone());
@@ -146,7 +149,8 @@ final class ChangeLog {
     long before = segments.bytes();
     append(unsaved);
     unsaved = new ArrayList<>();
-    // Removals are small, but may leave so much garbage that an idle process mustn't keep it.
+    // A removal writes few bytes, but may free many. So the freed bytes add to the budget.
+    // Otherwise, a process that clears a large map and then goes idle would keep the garbage.
     long freed = Math.max(0, savedLiveBytes - liveBytes);
     savedLiveBytes = liveBytes;
     compact(REWRITE_RATIO * (segments.bytes() - before) + freed);

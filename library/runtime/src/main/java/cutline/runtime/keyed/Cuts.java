@@ -78,6 +78,7 @@ public final class Cuts {
   /** The cuts by number. The newest is never dropped, so that no number is used twice. */
   private final NavigableMap<Long, Cut> cuts = new TreeMap<>();
 
+  /** The snapshot that this process has promised to restore, if any. Its cut is never dropped. */
   private @Nullable SnapshotId pinned;
 
   /** The keys whose old values have already been kept for the newest cut. */
@@ -109,7 +110,10 @@ public final class Cuts {
     return new Cuts(store, Integer.MAX_VALUE, unused -> {}).has(id);
   }
 
-  /** Must be called before the first {@link #keep}. */
+  /**
+   * Loads which keys already have an old value in the newest cut. Call this before the first {@link
+   * #keep}.
+   */
   void resume() throws Store.StoreException {
     if (!cuts.isEmpty()) {
       kept = keysOf(cuts.lastKey());
@@ -168,7 +172,10 @@ public final class Cuts {
     pinned = id;
   }
 
-  /** Called before an entry changes. {@code old} is {@code null} if the entry doesn't exist. */
+  /**
+   * Keeps an entry's old value, if this is its first change since the newest cut. Call this before
+   * each change. {@code old} is {@code null} if the entry doesn't exist.
+   */
   void keep(String key, byte @Nullable [] old) {
     if (!cuts.isEmpty() && kept.add(key)) {
       KeyedEntry.Builder entry = KeyedEntry.newBuilder().setKey(key);
@@ -188,8 +195,9 @@ public final class Cuts {
   }
 
   /**
-   * Passes on the committed old values of one cut, a chunk at a time. The scan keeps as many chunks
-   * as a large batch has room for, and only the others take a query each.
+   * Passes on the committed old values of one cut, a chunk at a time. The handler may commit, so it
+   * can't run during the scan. The scan therefore keeps as many chunks in memory as fit into a
+   * large batch, and the rest are read one by one.
    */
   void forEachChunk(long cut, ChunkHandler handler) throws Store.StoreException {
     List<String> keys = new ArrayList<>();
@@ -235,8 +243,9 @@ public final class Cuts {
   }
 
   /**
-   * A restore passes through every key that has existed since its cut. That needs the same limit,
-   * but must not push out a cut.
+   * Like {@link #limitSurplus}, during a restore, which touches every key that has existed since
+   * its cut. It adds a released cut instead of a divider, because a divider could push out a
+   * snapshot that a user still wants to restore.
    */
   void limitSurplusInRestore(int entries) {
     if (kept.size() > entries + MAX_SURPLUS) {
@@ -260,6 +269,10 @@ public final class Cuts {
     dropOldest();
   }
 
+  /**
+   * Deletes the oldest cuts while nothing needs them, and reports snapshots that dividers have
+   * pushed out.
+   */
   private void dropOldest() {
     while (cuts.size() > 1 && canDrop(cuts.firstKey(), cuts.firstEntry().getValue())) {
       long oldest = cuts.firstKey();
@@ -319,7 +332,10 @@ public final class Cuts {
     store.commit();
   }
 
-  /** {@code keys} are those for which {@code target} has old values. */
+  /**
+   * Moves a released cut's old values to the earlier cut {@code target}, except for the {@code
+   * keys} that it already has.
+   */
   private void merge(long released, long target, KeyDigests keys) throws Store.StoreException {
     forEachChunk(
         released,

@@ -52,6 +52,10 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
     this.isReversed = isReversed;
   }
 
+  /**
+   * Returns the <i>whole key</i>, which {@link KeyedState} uses: the map's name, a space, and the
+   * key.
+   */
   private String whole(Object key) {
     return name + " " + key;
   }
@@ -166,7 +170,7 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
     return isReversed ? Comparator.reverseOrder() : null;
   }
 
-  /** The inherited view would count the whole range for each stream. */
+  /** Overridden for speed: the inherited view would count the whole range for each stream. */
   @Override
   public SortedMap<String, V> reversed() {
     return new KeyedMap<>(maps, name, type, from, to, !isReversed);
@@ -245,6 +249,10 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
     return new Elements<>(key -> Objects.requireNonNull(get(key)));
   }
 
+  /**
+   * Returns a set view with one element for each key, as {@link #keySet} and {@link #entrySet}
+   * need.
+   */
   private <E> Set<E> each(
       Function<String, E> forKey, Predicate<Object> contains, UnaryOperator<Object> keyOf) {
     Elements<E> elements = new Elements<>(forKey);

@@ -38,9 +38,7 @@ public final class KeyedMaps {
 
   private byte[] lastDecodedBytes = {};
 
-  /**
-   * @param isPut whether the call has put the value, rather than only read it
-   */
+  /** A decoded value. {@code isPut} says whether the call has put it, rather than only read it. */
   private record Value<V>(V value, Class<V> type, boolean isPut) {}
 
   @SuppressWarnings("ArrayRecordComponent") // Changes are never compared.
@@ -91,7 +89,7 @@ public final class KeyedMaps {
     endCall();
   }
 
-  /** Returns {@code null} if the call has only read the value, so that its bytes stay. */
+  /** Returns a value's new encoding; {@code null} if the call has read it without modifying it. */
   private <V> byte @Nullable [] encodeIfChanged(String key, Value<V> held) {
     byte[] stored = held.isPut() ? null : state.get(key);
     if (stored != null && codec.isEncodedAs(held.value(), held.type(), stored)) {
@@ -106,8 +104,10 @@ public final class KeyedMaps {
   }
 
   /**
-   * Recognizes an unchanged value whose {@code stored} bytes are from an earlier version. Its
-   * {@code current} encoding counts, too, because it shows the order of a set or a map.
+   * Returns whether a value is unchanged, although its encoding differs from the {@code stored}
+   * one. That happens if an earlier version of the codec wrote it. So we decode it again, and
+   * compare both the values and their {@code current} encodings, because only those show the order
+   * of a set or a map.
    */
   private <V> boolean isAsRead(String key, Value<V> held, byte[] stored, byte[] current) {
     V asRead = decode(key, stored, held.type());
@@ -115,6 +115,7 @@ public final class KeyedMaps {
         && Arrays.equals(current, codec.encodeValue(asRead, held.type()));
   }
 
+  /** Forgets the current call's changes, because the call has failed. */
   public void discard() {
     touched.keySet().forEach(key -> state.list(key, state.contains(key)));
     endCall();

@@ -40,6 +40,9 @@ public final class KeyedState {
   private static final int MAX_NAME_LENGTH = 64;
   public static final int MAX_KEY_LENGTH = 512;
 
+  /**
+   * Stands in {@link #sorted} for an entry that the current call has added, until the call ends.
+   */
   private static final Cell NO_VALUE_YET = new Cell("");
 
   private final BufferedStore store;
@@ -175,7 +178,11 @@ public final class KeyedState {
     return sorted.navigableKeySet();
   }
 
-  /** Adds a key to the {@link #keys}, or removes it, until it is {@link #set} or listed again. */
+  /**
+   * Adds a key to the {@link #keys}, or removes it, without changing the entry. This lets a call
+   * iterate over its own changes before they are applied. If the call fails, it lists the key again
+   * as it was.
+   */
   void list(String key, boolean isPresent) {
     if (isPresent) {
       sorted.put(key, Objects.requireNonNullElse(entries.get(key), NO_VALUE_YET));
@@ -267,7 +274,10 @@ public final class KeyedState {
     return !readings.isEmpty();
   }
 
-  /** A reading holds old values in memory, so call this regularly, to end the abandoned ones. */
+  /**
+   * Closes the readings that haven't continued since the last call. A reading holds old values in
+   * memory, and its reader may have crashed, so call this regularly.
+   */
   public void closeIdleReadings() {
     readings.keySet().removeAll(idleReadings);
     idleReadings.clear();
@@ -311,8 +321,8 @@ public final class KeyedState {
   }
 
   /**
-   * Notes in the next commit that the entries must return to a snapshot's cut. That may change more
-   * entries than fit into memory twice, so {@link #finishRestore} does it in several commits.
+   * Records in the next commit that the entries must return to a snapshot's cut. That may change
+   * more entries than fit into memory twice, so {@link #finishRestore} does it in several commits.
    *
    * @param hadEntries the result of {@link #cut} for this snapshot
    */
@@ -357,6 +367,10 @@ public final class KeyedState {
     store.commit();
   }
 
+  /**
+   * Puts back the old values of one cut; if {@code onlyIfSmaller}, only those that take no extra
+   * memory.
+   */
   private void undo(long cut, boolean onlyIfSmaller) throws Store.StoreException {
     cuts.forEachChunk(
         cut,
@@ -385,7 +399,10 @@ public final class KeyedState {
     return saveChanges();
   }
 
-  /** Called after each commit. */
+  /**
+   * Merges released cuts if there are many. Call this right after each commit, because it may
+   * commit.
+   */
   public void committed() throws Store.StoreException {
     cuts.mergeReleased(entries.size());
   }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The index of a {@link ChangeLog}: how large its chunks are, and which cells still have their
- * value in them. A <i>segment</i> is a large chunk or a run of small ones, so that many small
- * commits need no heap each.
+ * value in them. A <i>segment</i> is a large chunk or a run of small ones, so the index doesn't
+ * need an object for each small commit.
  */
 final class Segments {
 
@@ -61,7 +61,7 @@ final class Segments {
     grow(CHUNK_OVERHEAD);
   }
 
-  /** Notes that the newest chunk has a cell's value, or its removal. */
+  /** Remembers that the newest chunk has a cell's value, or its removal. */
   void add(Cell cell) {
     if (cell.slot() >= 0) {
       segments.get(cell.segment() - oldest).cells.set(cell.slot(), null);

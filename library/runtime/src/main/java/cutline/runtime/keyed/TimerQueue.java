@@ -19,9 +19,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timers in {@link KeyedState}, sorted by time and then by key. Those that have failed wait
- * apart, so that they can't crowd out the others, and so do those that are blocked. All of this is
- * only in memory.
+ * The timers in {@link KeyedState}, sorted by time and then by key. Failed and blocked timers are
+ * kept in a separate set. They are overdue, so they would otherwise stay at the head of the queue,
+ * and keep the others from firing. All of this is only in memory.
  */
 public final class TimerQueue {
 
@@ -125,6 +125,7 @@ public final class TimerQueue {
     waiting.add(timer);
   }
 
+  /** Lets all failed and blocked timers fire again, because a restore is replacing the state. */
   void forgetFailures() {
     waiting.addAll(failed);
     failed.clear();

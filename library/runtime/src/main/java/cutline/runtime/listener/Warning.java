@@ -22,7 +22,7 @@ public record Warning(Kind kind, String sentence, @Nullable SnapshotId snapshot)
     WAITING,
     /** A connection or a request was refused for any other reason. */
     REFUSED,
-    /** This process was started from an old copy of its state. */
+    /** This process's store is stale: it was started from an old copy. */
     OUTDATED_STATE,
     /** This process was started without its state, but its peers still have theirs. */
     LOST_STATE,

@@ -145,6 +145,7 @@ final class MemoryConnection implements Connection {
     handOver();
   }
 
+  /** Ends the connection at this end, drops the undelivered frames, and tells the receiver once. */
   private void drop() {
     synchronized (this) {
       cut = true;
@@ -158,12 +159,17 @@ final class MemoryConnection implements Connection {
     handOver();
   }
 
+  /**
+   * Returns the next frames to deliver; {@code null} if there are none. The end is delivered even
+   * during a pause.
+   */
   private synchronized @Nullable List<byte[]> next() {
     List<byte[]> first = arrived.peek();
     busy = first != null && (first.isEmpty() || !paused);
     return busy ? arrived.poll() : null;
   }
 
+  /** Delivers the frames that have arrived, unless another call is already doing that. */
   private void handOver() {
     synchronized (this) {
       if (busy) {
@@ -190,11 +196,9 @@ final class MemoryConnection implements Connection {
         }
         to.received(frame);
       }
-    } catch (MalformedException e) {
-      cut();
-    } catch (RuntimeException e) {
+    } catch (MalformedException | RuntimeException e) {
       // This runs on the sender's thread, so log the receiver's exception instead of throwing it.
-      LOG.log(System.Logger.Level.ERROR, "a bug in the receiver of " + local, e);
+      LOG.log(System.Logger.Level.ERROR, local + " can't handle a frame from " + remote, e);
       cut();
     }
     to.batchEnd();

@@ -35,7 +35,7 @@ public interface Connection {
   /** Sends all queued frames, then ends the connection. No more frames are received. */
   void close();
 
-  /** Returns a number that grows whenever bytes arrive. Only a connection with pulses needs it. */
+  /** Returns a number that grows whenever bytes arrive. Only heartbeats need it. */
   default long reads() {
     return 0;
   }

@@ -17,8 +17,10 @@ public interface Transport {
   void dial(String peer, Dialer dialer);
 
   /**
-   * Returns at how many addresses a process may be running. Dials reach those at which something
-   * listens in turn, and so do questions, whatever the dials in between have reached.
+   * Returns at how many addresses a process may be running. A node with standby nodes has several.
+   * If something listens at more than one, successive dials take turns among them. Probes take
+   * their own turns, so that a series of probes reaches every address, whatever other dials happen
+   * in between.
    */
   default int addresses(String peer) {
     return 1;
@@ -27,14 +29,18 @@ public interface Transport {
   /** Learns how an attempt to connect has ended. */
   interface Dialer {
 
-    /** Returns whether the connection is only for a question, and not for channels. */
+    /**
+     * Returns whether the connection is only for a probe of the start-up check, and not for
+     * channels.
+     */
     default boolean isProbe() {
       return false;
     }
 
     /**
-     * Returns whether the dial must reach the address whose turn it is, even if that is slow,
-     * because the answer decides whether the peer is absent.
+     * Returns whether the dial must wait for the address whose turn it is, even if another would
+     * answer sooner. The start-up check needs that: it may skip a peer only after it has tried
+     * every address.
      */
     default boolean isPatient() {
       return false;

@@ -22,11 +22,15 @@ final class Answers {
     }
   }
 
-  /** The actions, among them answers, that belong to the latest commit. */
+  /** The post-commit actions of the latest commit, including its {@link Answer}s. */
   private List<Runnable> actions = List.of();
 
+  /** The calls that may have crashed the engine; see {@link #blame}. */
   private final List<CompletableFuture<?>> suspects = new ArrayList<>();
+
+  /** Whether the latest commit has succeeded. */
   private boolean isDurable;
+
   private boolean isClosed;
 
   /** Returns whether the commit may begin, which it may not after {@link #close}. */
@@ -39,8 +43,9 @@ final class Answers {
   }
 
   /**
-   * Notes the call that has stopped the engine with an error. Its outcome is reported as unknown,
-   * because a caller would repeat a refused call, and so stop the successor, too.
+   * Remembers a call that has crashed the engine. It had no effect, but we report its outcome as
+   * unknown. A refusal would tell the caller that it is safe to retry, and the retry would crash
+   * the next process, too.
    */
   synchronized void blame(CompletableFuture<?> call) {
     suspects.add(call);
@@ -64,7 +69,10 @@ final class Answers {
     actions = List.of();
   }
 
-  /** Ends the calls of the latest commit. Any call that is still pending never takes effect. */
+  /**
+   * Answers the calls of the latest commit: with their results if it is durable, and otherwise with
+   * {@code unknownOutcome}. Any call that is still pending never takes effect.
+   */
   synchronized void close(RuntimeException unknownOutcome) {
     isClosed = true;
     suspects.forEach(call -> call.completeExceptionally(unknownOutcome));

@@ -14,9 +14,10 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the calls that other threads have posted, in order. While the process is waiting for its
- * peers, it holds back those that need them. That only spares the callers a refusal when processes
- * start together: {@link CallAdmission} checks each call when its turn has come.
+ * Runs the calls that other threads have posted, in order. During the start-up check, it holds back
+ * the calls that need a verified store, for up to {@link StartupCheck#WAIT_TIMEOUT}. That spares
+ * callers a refusal when all processes start together. Safety doesn't depend on it: {@link
+ * CallAdmission} checks each call when its turn has come.
  */
 final class Calls {
 
@@ -42,7 +43,9 @@ final class Calls {
   private void run(Mail.Call call, ApplicationInvoker<?, ?> invoker) {
     Exception refusal = context.admission().onTurn(call.need());
     if (refusal == null) {
-      ownerCheck.request(); // A process that has been replaced must not answer from its old state.
+      // A call that only reads commits nothing, so it wouldn't notice that a standby has fenced
+      // this process. Without this check, it could answer from a state that is out of date.
+      ownerCheck.request();
     }
     Exception failure = refusal == null ? invoke(call, invoker) : refusal;
     if (failure != null) {

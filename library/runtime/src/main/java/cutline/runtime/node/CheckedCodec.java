@@ -45,7 +45,7 @@ public final class CheckedCodec<S, M> implements MessageCodec<S, M> {
     try {
       return codec.isEncodedAs(value, type, bytes);
     } catch (RuntimeException | StackOverflowError | LinkageError e) {
-      return false; // encodeValue says what is wrong.
+      return false; // The caller then tries encodeValue, which reports what is wrong.
     }
   }
 

@@ -137,6 +137,7 @@ public final class ControlConnection {
     connection.close();
   }
 
+  /** Drops the waiting requests, because the connection has ended. */
   void forget() {
     synchronized (waiting) {
       gone = true;

@@ -70,9 +70,9 @@ public final class Endpoint implements Transport.Acceptor {
     mailbox = engine.mailbox();
   }
 
-  /** Adds a connection. If there are too many, closes the one that has been silent the longest. */
+  /** Adds a connection. If there are too many, closes the one that has been idle the longest. */
   private ControlConnection admit(ControlConnection control) {
-    ControlConnection silent = null;
+    ControlConnection idle = null;
     synchronized (admitted) {
       admitted.add(control);
       Identity identity = control.identity();
@@ -81,14 +81,14 @@ public final class Endpoint implements Transport.Acceptor {
               .filter(each -> identity != null && identity.equals(each.identity()))
               .toList();
       if (same.size() > MAX_PER_IDENTITY) {
-        silent = same.getFirst();
-        admitted.remove(silent);
+        idle = same.getFirst();
+        admitted.remove(idle);
       } else if (admitted.size() > MAX_CONTROL_CONNECTIONS) {
-        silent = admitted.removeFirst();
+        idle = admitted.removeFirst();
       }
     }
-    if (silent != null) {
-      silent.close();
+    if (idle != null) {
+      idle.close();
     }
     return control;
   }
@@ -113,7 +113,8 @@ public final class Endpoint implements Transport.Acceptor {
         if (attached == null) {
           connection.send(List.of(Frame.newBuilder().setRefusal(NOT_READY).build().toByteArray()));
         }
-        // An engine that has stopped doesn't refuse, because its peers would wait for it.
+        // If the engine has stopped, we close without a refusal. A refusal would tell a starting
+        // peer that we are running, so its start-up check would wait for us instead of skipping us.
         if (attached == null || attached.isClosed()) {
           connection.close();
           yield null;

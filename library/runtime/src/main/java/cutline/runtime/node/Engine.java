@@ -55,7 +55,12 @@ public final class Engine<S, M> {
 
   private final NodeAccess<S, M> access = new NodeAccess<>(this);
   private final Answers answers = new Answers();
+
+  /**
+   * The successful restores that the listener hasn't been told of yet: a deadline for each request.
+   */
   private final Map<String, Long> unreportedRestores = new TreeMap<>();
+
   private final NodeContext<S, M> context;
   private final Mailbox mailbox;
   private final Links links;

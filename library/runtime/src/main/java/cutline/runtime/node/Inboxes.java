@@ -36,7 +36,10 @@ final class Inboxes implements Timed {
   /** A step that is out of time ends after a multiple of this many entries. */
   private static final int STRIDE = 16;
 
-  /** If commits are cheap, early acknowledgements matter more: they keep the senders busy. */
+  /**
+   * The most entries in one step if the store is in memory. Its commits are cheap, so a large batch
+   * saves nothing, while a small one is acknowledged sooner, which keeps the senders busy.
+   */
   private static final int BATCH_IN_MEMORY = 256;
 
   private record Inbox(Peer peer, Session session, Deque<Mail.Numbered> entries) {
@@ -55,7 +58,10 @@ final class Inboxes implements Timed {
   /** The inboxes that aren't empty, in the order of their next turns. */
   private final Deque<Inbox> turns = new ArrayDeque<>();
 
+  /** How many more entries the current step may handle. */
   private int budget;
+
+  /** How many steps have run out of time; see {@link #handleNext}. */
   private int overdueSteps;
 
   Inboxes(
@@ -77,11 +83,16 @@ final class Inboxes implements Timed {
     budget = now < pause.earliestDelivery() ? 0 : batch;
   }
 
+  /**
+   * Handles a batch from a connection. The first one completes the handshake if the peer has
+   * dialed. Acknowledgements and unlogged entries take effect at once, and other entries join the
+   * peer's inbox.
+   */
   void arrived(Mail.Arrived arrived, long now) {
     Session session = arrived.session();
     Peer peer = peers.connectedBy(session);
     if (peer == null) {
-      peer = handshakes.agreed(session, now);
+      peer = handshakes.agreed(session);
     }
     if (peer != null) {
       acknowledged(peer, arrived, now);
@@ -140,7 +151,11 @@ final class Inboxes implements Timed {
     return hasStoredWork();
   }
 
-  /** Entries stay in order, so a snapshot whose marker or report is stuck could only time out. */
+  /**
+   * Fails the snapshots that a blocked channel holds up. Once such a channel is full, no marker or
+   * report can pass the messages ahead of it. Those snapshots could only time out, so we end them
+   * at once.
+   */
   void failStalledSnapshots(long now) {
     for (Peer peer : peers) {
       boolean isInboxStalled = isStalled(peer);
@@ -159,7 +174,10 @@ final class Inboxes implements Timed {
         && turns.stream().anyMatch(inbox -> inbox.session() == peer.session() && !isReady(inbox));
   }
 
-  /** Delivering a stored message has effects, too, so it waits until the peers have vouched. */
+  /**
+   * Returns whether a stored message can be delivered. Its handler may have effects outside the
+   * process, so it waits until the peers have verified that the store isn't stale.
+   */
   private boolean hasStoredWork() {
     return undelivered.canDeliver() && context.status().mayConnect();
   }
@@ -187,8 +205,9 @@ final class Inboxes implements Timed {
   }
 
   /**
-   * Alternates between messages that have waited in the store and those in the inboxes. A step that
-   * is overdue may handle only one, so the next such step begins with the other kind.
+   * Handles one stored message or one entry from an inbox, and returns whether there was any. The
+   * two kinds alternate. With a slow handler, each step has time for only one, so {@link
+   * #overdueSteps} makes the steps alternate, too. Otherwise, one kind would starve.
    */
   private boolean handleNext() {
     return (budget + overdueSteps) % 2 == 0
@@ -200,6 +219,10 @@ final class Inboxes implements Timed {
     return hasStoredWork() && undelivered.deliverNext();
   }
 
+  /**
+   * Handles one entry from the next inbox that is ready, and drops the inboxes of closed
+   * connections.
+   */
   private boolean takeTurn() {
     for (int left = turns.size(); left > 0; left--) {
       Inbox inbox = turns.remove();
@@ -229,6 +252,10 @@ final class Inboxes implements Timed {
         || !inbox.entries().element().entry().hasMessage();
   }
 
+  /**
+   * Applies an entry unless it is a duplicate. A duplicate is acknowledged, too, so that its sender
+   * drops it.
+   */
   private void handleEntry(Peer peer, Mail.Numbered numbered) {
     long now = context.step().now();
     Entry entry = numbered.entry();

@@ -182,6 +182,10 @@ public final class NodeAccess<S, M> implements Sender<M> {
     unblock(undelivered -> undelivered.drop(id));
   }
 
+  /**
+   * Retries or drops a blocked message. That can't be undone, so the call's own changes are kept
+   * before and after it.
+   */
   private void unblock(Consumer<UndeliveredMessages<M>> action) {
     try {
       invoker().savepoint();
@@ -192,7 +196,10 @@ public final class NodeAccess<S, M> implements Sender<M> {
     }
   }
 
-  /** Returns the keys of the timers that have stopped or hung a process, each with the reason. */
+  /**
+   * Returns the keys of the poison timers, which have crashed or hung a process, each with the
+   * reason.
+   */
   public SortedMap<String, String> blockedTimers() {
     return transactions().timers().blocked();
   }

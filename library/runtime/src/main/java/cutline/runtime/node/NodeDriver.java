@@ -30,11 +30,16 @@ public final class NodeDriver implements AutoCloseable {
   private final boolean ownsExecutor;
   private final Ticker ticker;
 
+  /** Whether a turn is already queued on the executor, so that a burst of mail queues only one. */
   private final AtomicBoolean turnDue = new AtomicBoolean();
+
   private final CompletableFuture<@Nullable Void> finished = new CompletableFuture<>();
   private volatile boolean stopped;
   private boolean isFinishing;
+
+  /** The scheduled turn, if any. It runs at {@link #timerAt}. */
   private @Nullable Future<?> timer;
+
   private long timerAt;
 
   /**
@@ -89,6 +94,9 @@ public final class NodeDriver implements AutoCloseable {
     } catch (Throwable e) {
       if (!engine.isHalted()) {
         crash(e);
+      } else {
+        // Expected if another thread has abandoned the engine. The cause was reported then.
+        LOG.log(System.Logger.Level.DEBUG, "a step has failed after its engine had stopped", e);
       }
     }
   }
@@ -106,7 +114,10 @@ public final class NodeDriver implements AutoCloseable {
     }
   }
 
-  /** Uses a timer even if a step is due now, so that other tasks on this thread get their turn. */
+  /**
+   * Schedules the next step. It uses a timer even if the step is due now, so that other tasks on
+   * this thread get their turn.
+   */
   private void planNextTurn() {
     long at = engine.hasMail() ? 0 : engine.nextStep();
     if (stopped || at == NEVER || (timer != null && timerAt <= at)) {

@@ -6,8 +6,10 @@ import cutline.runtime.process.NodeContext;
 import java.time.Duration;
 
 /**
- * Notices that another process has taken over a remote store. Every commit proves that this process
- * is still the owner, so the store is asked only if a proof is due and nothing has changed.
+ * Decides when to ask a remote store whether this process still owns it. A standby can fence this
+ * process at any time, and only the store knows. Every commit proves ownership, so the extra query
+ * is needed only in a step that commits nothing: before it answers a call, and every few seconds
+ * while the process is idle.
  */
 final class OwnerCheck {
 
@@ -25,6 +27,7 @@ final class OwnerCheck {
     planAfter(0);
   }
 
+  /** Call this when a commit or a query has shown that this process still owns the store. */
   void proved() {
     planAfter(INTERVAL);
   }

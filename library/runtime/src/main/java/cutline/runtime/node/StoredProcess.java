@@ -125,7 +125,8 @@ public record StoredProcess(
   }
 
   /**
-   * Returns the processes that a store was created with, sorted; empty if no process has run on it.
+   * Returns the initial members, which a store was created with, sorted; empty if no process has
+   * run on it.
    */
   public static Set<String> initialMembers(Store store) throws Store.StoreException {
     SavedTopology saved =
@@ -199,8 +200,8 @@ public record StoredProcess(
   public static void restore(
       Store store, SnapshotId snapshot, long epoch, String attempt, long incarnation)
       throws Store.StoreException {
-    // The operator has chosen this store, even if it is an old copy. So forget the peers'
-    // objections, and the starts that would let them object again.
+    // The operator has chosen this store, even if it is an old copy. So forget the peers' reports
+    // that it is stale, and the incarnation history, which would lead to new ones.
     BufferedStore buffered = new BufferedStore(store);
     buffered.delete(StoreKey.STARTS.key());
     buffered.scan(
@@ -238,7 +239,8 @@ public record StoredProcess(
       }
     }
     // Keeps the newest incarnation of each peer, so that earlier ones can't connect again. Also
-    // keeps the peer's objection to this store, because an old copy is still old after a restore.
+    // keeps a report that this store is stale, because a restore doesn't make an old copy any
+    // newer.
     buffered.scan(
         StoreKey.PEER.key(),
         SavedPeer.parser(),

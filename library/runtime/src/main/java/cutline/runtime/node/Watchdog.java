@@ -16,21 +16,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a process's pulse to its store and its peers, but only while the engine makes progress. So
- * to the others, a hung process looks like a frozen or vanished one: it is silent, and is replaced.
- * Silence decides only when a successor may try. Safety depends on the store's claim alone.
+ * Sends a process's heartbeat to its store and its peers, for as long as the engine makes progress.
  *
- * <p>The watchdog counts its looks and not seconds, so a pause of the whole JVM is no hang.
+ * <p>If a handler hangs, the watchdog commits a {@linkplain Trigger poison record} for its message
+ * or timer, and stops the heartbeat. The process then times out like one that has crashed, and a
+ * standby can take over. A timeout only decides when the standby tries. Safety doesn't depend on
+ * it, because the standby's claim on the store fences this process.
+ *
+ * <p>The watchdog counts its own checks instead of measuring time. Otherwise, a pause of the whole
+ * JVM would look like a hang.
  */
 public final class Watchdog implements AutoCloseable {
 
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(500);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
   /**
-   * A silent process asks its store after this many looks whether it has been replaced. That breaks
-   * the silence, so it must take longer than a standby node needs to notice.
+   * A hung node stops its heartbeat, and asks the database every 15 seconds whether it has been
+   * replaced. To a standby, that query looks like a heartbeat, so this interval must exceed the
+   * standby's timeout of five seconds.
    */
-  private static final int LOOKS_PER_OWNER_CHECK = 30;
+  private static final int OWNER_QUERY_CHECKS = 30;
 
   private final String name;
   private final Store store;
@@ -41,13 +46,26 @@ public final class Watchdog implements AutoCloseable {
 
   private volatile @Nullable Engine<?, ?> engine;
   private volatile Consumer<String> stop = reason -> {};
+
+  /** The activity that has exceeded the hang timeout, if any. */
   private volatile @Nullable Activity hung;
-  private volatile @Nullable Activity silenced;
+
+  /**
+   * The same activity, once its poison record is durable. The heartbeat continues until then.
+   * Otherwise, a standby could take over without the record, and hang on the same message.
+   */
+  private volatile @Nullable Activity recordedHang;
+
   private @Nullable Activity lastSeen;
-  private long sameLooks;
+
+  /**
+   * How many checks in a row have found {@link #lastSeen}. It restarts when the heartbeat stops.
+   */
+  private long sameChecks;
+
   private final Set<Class<?>> reportedFailures = new HashSet<>();
 
-  /** Starts the pulse to the store, which a process needs even while it loads its state. */
+  /** Starts the heartbeat to the store, which a process needs even while it loads its state. */
   public Watchdog(String name, Store store, Duration hangTimeout, System.Logger log) {
     this(
         name,
@@ -58,7 +76,7 @@ public final class Watchdog implements AutoCloseable {
             Thread.ofPlatform().name("watchdog " + name).daemon().factory()));
   }
 
-  /** Lets a test decide when the watchdog looks. */
+  /** Lets a test decide when the watchdog checks. */
   Watchdog(
       String name,
       Store store,
@@ -70,8 +88,8 @@ public final class Watchdog implements AutoCloseable {
     this.hangTimeout = hangTimeout;
     this.log = log;
     this.thread = thread;
-    long interval = LOOK_INTERVAL.toMillis();
-    var unused = thread.scheduleWithFixedDelay(this::look, 0, interval, TimeUnit.MILLISECONDS);
+    long interval = CHECK_INTERVAL.toMillis();
+    var unused = thread.scheduleWithFixedDelay(this::check, 0, interval, TimeUnit.MILLISECONDS);
   }
 
   /** Returns the object to which the engine must report, through its listener. */
@@ -94,9 +112,12 @@ public final class Watchdog implements AutoCloseable {
     return isCurrent(hung);
   }
 
-  /** Returns whether the process is hung, has noted the cause, and has stopped its pulse. */
+  /**
+   * Returns whether the process is hung, has committed any poison record, and has stopped its
+   * heartbeat.
+   */
   public boolean hasStoppedHeartbeat() {
-    return isCurrent(silenced);
+    return isCurrent(recordedHang);
   }
 
   /** Returns whether the engine's thread is running, rather than waiting or hanging. */
@@ -108,7 +129,7 @@ public final class Watchdog implements AutoCloseable {
     return activity != null && activity == progress.current();
   }
 
-  private void look() {
+  private void check() {
     Engine<?, ?> watched = engine;
     try {
       watchProgress();
@@ -120,7 +141,7 @@ public final class Watchdog implements AutoCloseable {
       }
     } catch (Store.StoreException e) {
       stop.accept(name + " stops: " + e.getMessage());
-    } catch (RuntimeException | OutOfMemoryError e) {
+    } catch (RuntimeException | Error e) {
       reportFailure(e);
     }
   }
@@ -136,32 +157,32 @@ public final class Watchdog implements AutoCloseable {
         log.log(Level.ERROR, "the watchdog of " + name + " has failed, and tries again", failure);
         reportedFailures.add(failure.getClass());
       }
-    } catch (RuntimeException | OutOfMemoryError logFailure) {
+    } catch (RuntimeException | Error logFailure) {
       // The log doesn't work either. If the failure comes again, so does this attempt to log it.
     }
   }
 
   private void watchProgress() throws Store.StoreException {
     Activity activity = progress.current();
-    sameLooks = activity != null && activity == lastSeen ? sameLooks + 1 : 0;
+    sameChecks = activity != null && activity == lastSeen ? sameChecks + 1 : 0;
     lastSeen = activity;
     if (hung != null && hung != activity) {
       hung = null;
-      silenced = null;
+      recordedHang = null;
       log.log(Level.INFO, name + " no longer hangs");
     }
     if (activity == null) {
       return;
     }
-    if (hung == null && LOOK_INTERVAL.multipliedBy(sameLooks).compareTo(hangTimeout) >= 0) {
+    if (hung == null && CHECK_INTERVAL.multipliedBy(sameChecks).compareTo(hangTimeout) >= 0) {
       hung = activity;
       reportHang(activity);
     }
-    if (hung != null && silenced == null) {
-      note(activity, "it has hung an earlier process");
-      silenced = activity;
-      sameLooks = 0;
-    } else if (silenced != null && sameLooks % LOOKS_PER_OWNER_CHECK == 0 && engine != null) {
+    if (hung != null && recordedHang == null) {
+      commitPoisonRecord(activity, "it has hung an earlier process");
+      recordedHang = activity;
+      sameChecks = 0;
+    } else if (recordedHang != null && sameChecks % OWNER_QUERY_CHECKS == 0 && engine != null) {
       store.checkOwner();
     }
   }
@@ -187,14 +208,17 @@ public final class Watchdog implements AutoCloseable {
     if (!hasStoppedHeartbeat()) {
       watched.mailbox().heartbeats().send();
     }
-    for (String address : watched.mailbox().heartbeats().closeSilent()) {
+    for (String address : watched.mailbox().heartbeats().closeTimedOut()) {
       log.log(
           Level.WARNING,
-          "%s closes the connection to %s, which is silent".formatted(name, address));
+          "%s closes the connection to %s, whose heartbeat has timed out".formatted(name, address));
     }
   }
 
-  /** Notes the message or timer during which the engine's thread has thrown this error, if any. */
+  /**
+   * If the engine's thread has thrown this error while handling a message or timer, commits a
+   * poison record for it.
+   */
   public void recordIfPoison(Throwable error) {
     Activity activity = progress.current();
     Trigger trigger = activity == null ? null : activity.trigger();
@@ -203,7 +227,7 @@ public final class Watchdog implements AutoCloseable {
     }
     String cause = Untrusted.line(error.toString());
     try {
-      note(activity, "it has stopped an earlier process with " + cause);
+      commitPoisonRecord(activity, "it has stopped an earlier process with " + cause);
       log.log(
           Level.ERROR,
           "%s has failed on %s with %s. The next process won't try that again by itself"
@@ -215,14 +239,14 @@ public final class Watchdog implements AutoCloseable {
     }
   }
 
-  private void note(Activity activity, String reason) throws Store.StoreException {
+  private void commitPoisonRecord(Activity activity, String reason) throws Store.StoreException {
     Engine<?, ?> watched = engine;
     if (watched != null) {
       watched.store().commitPoisonRecord(activity, reason);
     }
   }
 
-  /** Stops the pulse. */
+  /** Stops the heartbeat. */
   @Override
   public void close() {
     thread.shutdown();

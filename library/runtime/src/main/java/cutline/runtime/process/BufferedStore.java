@@ -31,14 +31,19 @@ public final class BufferedStore {
   /** Roughly how much memory the batch takes. */
   private long bytes;
 
-  /** The notes that this process has written since its last commit. Also serves as their lock. */
-  private final List<String> notes = new ArrayList<>();
+  /**
+   * The keys of the poison records written since the last commit. To use the list, synchronize on
+   * it.
+   */
+  private final List<String> poisonKeys = new ArrayList<>();
 
   public BufferedStore(Store store) {
     this(store, new Progress());
   }
 
-  /** {@code progress} is paused while the store works, because a slow store is no hang. */
+  /**
+   * Pauses {@code progress} while the store works, so that a slow store isn't mistaken for a hang.
+   */
   public BufferedStore(Store store, Progress progress) {
     this.store = store;
     this.progress = progress;
@@ -122,27 +127,28 @@ public final class BufferedStore {
     batch = new Batch();
     bytes = 0;
     await(() -> {
-      synchronized (notes) {
-        notes.forEach(all::delete);
-        notes.clear();
+      synchronized (poisonKeys) {
+        poisonKeys.forEach(all::delete);
+        poisonKeys.clear();
       }
       store.commit(all);
     });
   }
 
   /**
-   * Commits a note about an activity's trigger, without any of the step's changes. Any thread may
-   * call this. If the activity ends after all, the next commit deletes the note.
+   * Commits a poison record for an activity's message or timer, without any of the step's changes.
+   * Any thread may call this. If the handler was only slow and returns after all, the next commit
+   * deletes the record.
    */
   public void commitPoisonRecord(Progress.Activity activity, String reason)
       throws Store.StoreException {
     Trigger trigger = activity.trigger();
-    synchronized (notes) {
+    synchronized (poisonKeys) {
       if (trigger != null && progress.current() == activity) {
-        Batch note = new Batch();
-        note.put(trigger.poisonKey(), reason.getBytes(StandardCharsets.UTF_8));
-        store.commit(note);
-        notes.add(trigger.poisonKey());
+        Batch record = new Batch();
+        record.put(trigger.poisonKey(), reason.getBytes(StandardCharsets.UTF_8));
+        store.commit(record);
+        poisonKeys.add(trigger.poisonKey());
       }
     }
   }
@@ -154,6 +160,10 @@ public final class BufferedStore {
     }
   }
 
+  /**
+   * Passes on the committed values under a prefix. If the reader rejects one, the store counts as
+   * corrupt.
+   */
   public void scan(String prefix, Reader<byte[]> reader) throws Store.StoreException {
     try {
       await(() ->
@@ -178,6 +188,7 @@ public final class BufferedStore {
     scan(prefix, (key, value) -> reader.read(key, Untrusted.parse(parser, value)));
   }
 
+  /** Passes on the committed value of one key, if it exists. */
   public <T extends Message> void read(String wanted, Parser<T> parser, Reader<T> reader)
       throws Store.StoreException {
     scan(
@@ -213,11 +224,16 @@ public final class BufferedStore {
     return found[0];
   }
 
+  /** Pads a number with zeros, so that keys sort in numerical order. */
   public static String padded(long number, int digits) {
     String text = Long.toString(number);
     return "0".repeat(digits - text.length()) + text;
   }
 
+  /**
+   * Carries a reader's exception through {@link Store#scan}, whose visitor can't throw checked
+   * ones.
+   */
   private static final class Unreadable extends RuntimeException {
     final String what;
 

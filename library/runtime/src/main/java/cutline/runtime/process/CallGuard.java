@@ -11,7 +11,7 @@ public final class CallGuard {
   /** The thread that is calling the application; {@code null} between calls. */
   private @Nullable Thread caller;
 
-  /** Notes the thread that is in a call, or {@code null} for none. Returns the previous one. */
+  /** Sets the thread that is in a call, or {@code null} for none. Returns the previous one. */
   public @Nullable Thread admit(@Nullable Thread thread) {
     Thread previous = caller;
     caller = thread;

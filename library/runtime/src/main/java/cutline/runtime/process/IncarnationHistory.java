@@ -12,10 +12,14 @@ import java.util.TreeMap;
 /**
  * For each peer, the last incarnation on this store that has gone through a handshake with it.
  *
- * <p><b>A store must contain the start that its peer remembers.</b> A process commits this record
- * before it lets the peer complete a handshake. So a peer that remembers a later incarnation, or
- * another one with the same number, has met another store. Restarting an old copy doesn't help,
- * because its records advance only with handshakes.
+ * <p>This reveals a stale store even if it lacks no message. Suppose that someone copies A's store,
+ * restarts A on the original, and later starts A from the copy. B remembers the incarnation in
+ * between, but the copy has no record of it.
+ *
+ * <p><b>Invariant:</b> a store contains the incarnation that its peer remembers. A process commits
+ * its incarnation here before it lets the peer complete a handshake. So a peer that remembers a
+ * later incarnation, or another one with the same number, has met another store. Restarting an old
+ * copy doesn't help, because its records advance only with handshakes.
  */
 public final class IncarnationHistory {
 
@@ -31,7 +35,8 @@ public final class IncarnationHistory {
     store = context.store();
     current = new Incarnation(local.incarnation(), context.nonce());
 
-    // Without a record, a peer may remember any earlier incarnation.
+    // The history is missing or out of date if a version without it has run, or an operator has
+    // chosen this store. Then we accept any earlier incarnation that a peer remembers.
     context.topology().names().forEach(peer -> lastMet.put(peer, current));
     lastMet.remove(context.name());
     SavedStarts saved = store.get(StoreKey.STARTS.key(), SavedStarts.parser());
@@ -46,8 +51,8 @@ public final class IncarnationHistory {
   }
 
   /**
-   * Returns whether a peer may remember a start on this store. It can even if this process doesn't
-   * remember the peer, because the two commit at different moments of a handshake.
+   * Returns whether a peer may remember an incarnation that ran on this store. It can even if this
+   * process doesn't remember the peer, because the two commit at different moments of a handshake.
    */
   static boolean mayHaveMet(BufferedStore store, String peer) throws Store.StoreException {
     return store.get(StoreKey.STARTS.key(), SavedStarts.parser()).getStartsList().stream()
@@ -66,6 +71,7 @@ public final class IncarnationHistory {
         || (known.getIncarnation() == own.counter() && known.getNonce() != own.nonce());
   }
 
+  /** Adds to the next commit that this incarnation is about to complete a handshake with a peer. */
   public void meet(String peer) {
     if (!current.equals(lastMet.put(peer, current))) {
       save();

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 /** This process's durable identity: its system, name, topology, incarnation and epoch. */
 public final class LocalProcess {
 
-  /** More starts than a store that has lost some is likely to have lost. */
+  /**
+   * How many incarnations {@link #skipLostIncarnations} skips: more than any store is likely to
+   * have lost.
+   */
   private static final int LOST_INCARNATIONS = 1_000;
 
   private final NodeContext<?, ?> context;
@@ -93,6 +96,7 @@ public final class LocalProcess {
     save(lastSnapshot());
   }
 
+  /** Called after each handshake. From the first one on, the process is no longer uninitialized. */
   public void connected() {
     if (isUninitialized()) {
       stored = stored.toBuilder().clearBlank().build();
@@ -105,7 +109,10 @@ public final class LocalProcess {
     return stored.getSystem();
   }
 
-  /** Makes this incarnation later than any that the store has lost, but a peer may remember. */
+  /**
+   * Raises the incarnation's number after an operator has accepted a loss. Peers may remember
+   * incarnations that this store has lost, and would refuse ours unless its number is higher.
+   */
   public void skipLostIncarnations() {
     stored = stored.toBuilder().setIncarnation(stored.getIncarnation() + LOST_INCARNATIONS).build();
   }
@@ -125,10 +132,15 @@ public final class LocalProcess {
     return stored.getIncarnation() + 1;
   }
 
+  /** Returns whether the store already held this process's state when this incarnation began. */
   public boolean isResumed() {
     return stored.getIncarnation() > 0;
   }
 
+  /**
+   * Returns the number of the last snapshot that this process has initiated in this epoch; 0 if
+   * none.
+   */
   public long lastSnapshot() {
     return stored.getLastSnapshot();
   }

@@ -10,8 +10,9 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The processes of the system, as this process's store knows them. The <i>founders</i> are those
- * that the store was created with. If the system may grow, a start can <i>add</i> others.
+ * The processes of the system, as this process's store knows them. The <i>initial members</i> are
+ * those that the store was created with. A node of the library can <i>add</i> others when it
+ * restarts. An added process is a <i>joining node</i> until the two have been connected.
  *
  * <p><b>Invariant:</b> a complete snapshot contains every process that has exchanged a message with
  * one of its members. Three rules ensure that, without a coordinator:
@@ -56,13 +57,17 @@ public final class Membership {
     }
   }
 
-  /** A store that hasn't been in use yet only corrects its founders, so it invites nobody. */
+  /**
+   * Applies a changed list of peers. If this store is new and has never connected, the user is
+   * fixing a mistake ({@code isCorrection}), so the list replaces the initial members. Otherwise,
+   * the extra names are joining nodes.
+   */
   private void change(List<String> before, boolean isCorrection) throws Store.StoreException {
     List<String> names = context.topology().names();
     justAdded = without(names, before);
     justDropped = without(before, names);
     for (String name : justDropped) {
-      requireDispensable(name, isCorrection);
+      requireRemovable(name, isCorrection);
     }
     added = isCorrection ? List.of() : without(names, without(before, added));
     isChanged = true;
@@ -83,7 +88,11 @@ public final class Membership {
     }
   }
 
-  private void requireDispensable(String name, boolean isCorrection) throws Store.StoreException {
+  /**
+   * Refuses to drop a peer that may know something about this store, or has messages waiting here.
+   * Dropping it would lose those messages, or let a stale store pass the start-up check.
+   */
+  private void requireRemovable(String name, boolean isCorrection) throws Store.StoreException {
     SavedPeer peer = store.get(StoreKey.PEER.key(name), SavedPeer.parser());
     if (!peer.getOutdatedReason().isEmpty()) {
       throw missing(name, "knows that this store isn't the newest");
@@ -127,7 +136,7 @@ public final class Membership {
     return saved.build();
   }
 
-  /** Returns the processes that aren't founders, sorted. */
+  /** Returns the processes that aren't initial members, sorted. */
   public List<String> added() {
     return added;
   }

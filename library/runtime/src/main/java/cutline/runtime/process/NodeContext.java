@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * The objects that all parts of a process share. They last as long as the process.
  *
  * @param self the index of this process in the topology
- * @param nonce a random number that tells this start from every other, even on a copy of the store
+ * @param nonce a random number that tells this run of the process from every other, even on a copy
+ *     of the store
  * @param watcher a temporary second observer, which the bank sets while a controller follows it
  */
 public record NodeContext<S, M>(

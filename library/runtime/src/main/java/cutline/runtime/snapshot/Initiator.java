@@ -65,11 +65,17 @@ public final class Initiator<S, M> implements Timed {
   /** The last decisions, so that a repeated request returns the same snapshot. */
   private final LinkedHashMap<String, Past<S, M>> past = new LinkedHashMap<>();
 
-  /** A result can be large, so {@code decided} is {@code null} once it is in the store. */
+  /**
+   * A decided snapshot. Its result can be large, so {@code decided} is {@code null} once it is in
+   * the store.
+   */
   private record Past<S, M>(
       SnapshotId id, SavedInitiation saved, @Nullable DecidedSnapshot<S, M> decided) {}
 
-  /** {@code startedAt} is adjusted after a restart, so that downtime doesn't use up the timeout. */
+  /**
+   * A running snapshot. {@code startedAt} is adjusted after a restart, so that downtime doesn't use
+   * up the timeout.
+   */
   private record Undecided<S, M>(
       String request,
       Duration timeout,
@@ -101,6 +107,9 @@ public final class Initiator<S, M> implements Timed {
     load(context.step().now());
   }
 
+  /**
+   * Starts a snapshot. If this request id has already started one, returns that snapshot instead.
+   */
   public Initiation initiate(String request, Duration timeout, long now) {
     for (Map.Entry<SnapshotId, Undecided<S, M>> snapshot : undecided.entrySet()) {
       if (snapshot.getValue().request().equals(request)) {
@@ -179,6 +188,9 @@ public final class Initiator<S, M> implements Timed {
     return snapshot == null ? 0 : snapshot.assembly().reports().size();
   }
 
+  /**
+   * Stores a fragment of a member's report, and decides the snapshot if that settles its outcome.
+   */
   public void reportArrived(String member, ReportFragment fragment, long now)
       throws MalformedException {
     SnapshotId id = SnapshotIds.decode(fragment.getSnapshot());
@@ -213,12 +225,16 @@ public final class Initiator<S, M> implements Timed {
         .sum();
   }
 
-  /** No snapshot continues across a change of the peers. Call this before any entry arrives. */
-  void endSnapshotsOfOtherProcesses(long now) {
+  /**
+   * Ends the snapshots that were running when this process was restarted with different peers.
+   * Their parts lack the new channels, so they could miss messages. Call this before any entry
+   * arrives.
+   */
+  void endSnapshotsWithOldMembers(long now) {
     String reason =
         "%s was restarted with other peers: its system now consists of %s"
             .formatted(context.name(), String.join(", ", context.topology().names()));
-    for (SnapshotId id : snapshots.ofOtherProcesses()) {
+    for (SnapshotId id : snapshots.withOldMembers()) {
       Undecided<S, M> own = undecided.get(id);
       if (own == null) {
         snapshots.machine().abandon(id, reason);
@@ -334,6 +350,7 @@ public final class Initiator<S, M> implements Timed {
         .forEach((id, snapshot) -> decide(id, snapshot.assembly().abort(reason), now));
   }
 
+  /** Stores a snapshot's outcome, and sends it to all members in the same commit. */
   private void decide(SnapshotId id, SnapshotResult<S, M> result, long now) {
     check(undecided.containsKey(id), "a snapshot is decided once");
     check(
@@ -341,13 +358,16 @@ public final class Initiator<S, M> implements Timed {
         "a complete snapshot has the state of every process");
     Undecided<S, M> snapshot = Objects.requireNonNull(undecided.remove(id));
     String request = snapshot.request();
-    // No id repeats before the next start, so the start's nonce can tag all of its snapshots.
+    // A tag tells snapshots with the same id apart. Ids never repeat while this process runs, so
+    // all of its snapshots can share one tag, which comes from its nonce.
     int tag = result.isComplete() ? Long.hashCode(context.nonce()) : 0;
     DecidedSnapshot<S, M> decision =
         new DecidedSnapshot<>(result, Duration.ofNanos(now - snapshot.startedAt()), tag);
     Decision wired = WireMessages.decision(id, result).toBuilder().setTag(tag).build();
     for (Peer peer : peers) {
-      // A COMPLETE snapshot needed this peer's report, so only a few such decisions can pile up.
+      // We don't queue failures for a lagging peer, because its log would grow with every snapshot;
+      // see catchUp. A COMPLETE snapshot needed the peer's report, so only a few of those can pile
+      // up.
       if (peer.isLagging() && !result.isComplete()) {
         peer.missesDecision(Math.max(peer.missedDecision(), id.number()));
       } else {
@@ -376,6 +396,11 @@ public final class Initiator<S, M> implements Timed {
     store.deletePrefix(StoreKey.REPORT.key(id + " "));
   }
 
+  /**
+   * Sends one decision that covers all those that a peer has missed, because it was lagging or
+   * hadn't joined yet. That waits until all snapshots up to the last missed one are decided,
+   * because the peer forgets all of them.
+   */
   private void catchUp(Peer peer) {
     long missed = peer.missedDecision();
     if (missed > 0
@@ -408,7 +433,7 @@ public final class Initiator<S, M> implements Timed {
           }
           all.put(SnapshotIds.decode(saved.getSnapshot()), saved);
         });
-    // Finds damage at the start.
+    // Parses every report now, so that a corrupt one fails the start, and not a later request.
     store.scan(StoreKey.REPORT.key(), SavedReport.parser(), (key, saved) -> {});
     for (Map.Entry<SnapshotId, SavedInitiation> each : all.entrySet()) {
       SavedInitiation saved = each.getValue();

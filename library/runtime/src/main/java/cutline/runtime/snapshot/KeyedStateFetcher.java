@@ -58,13 +58,15 @@ public final class KeyedStateFetcher implements Timed {
 
   private record PeerRequest(
       Peer peer, @Nullable Session session, SnapshotId id, KeyedRequest request) {
-    /** After a new connection, the peer asks again. */
+    /** Returns whether the request's connection has ended. The peer repeats it on the next one. */
     boolean isObsolete() {
       return peer.session() != session;
     }
   }
 
   /**
+   * A fetch that this process has begun.
+   *
    * @param awaited the processes that have more entries
    * @param entries for each process, the encoded entries that have arrived
    */
@@ -158,6 +160,10 @@ public final class KeyedStateFetcher implements Timed {
     addInOrder(SnapshotIds.decode(piece.getRequest().getSnapshot()), peer.name(), piece);
   }
 
+  /**
+   * Adds a piece and any that have waited for it, or holds it until the pieces before it have
+   * arrived.
+   */
   private void addInOrder(SnapshotId id, String process, KeyedPiece piece) {
     Fetch fetch = fetches.get(id);
     Awaited awaited = fetch == null ? null : fetch.awaited().get(process);

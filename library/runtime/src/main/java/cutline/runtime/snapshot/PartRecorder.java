@@ -57,11 +57,13 @@ public final class PartRecorder<S, M> {
    */
   private final LinkedHashMap<SnapshotId, Part<S, M>> parts = new LinkedHashMap<>();
 
+  /** The messages that have been recorded since the last commit, by snapshot. */
   private final Map<SnapshotId, SavedInFlight.Builder> unsaved = new LinkedHashMap<>();
 
   /** The parts that have been finished since the last commit. */
   private final List<Part<S, M>> finished = new ArrayList<>();
 
+  /** The snapshot that this process has promised to restore, if any. Its part is never dropped. */
   private @Nullable SnapshotId pinned;
 
   /** The size of the messages in all parts that are in memory. */
@@ -91,7 +93,7 @@ public final class PartRecorder<S, M> {
     boolean hasUnreadable;
 
     /** Whether the system consisted of other processes at the cut. */
-    boolean isOfOtherProcesses;
+    boolean hasOldMembers;
 
     Part(LocalSnapshot<S, M> local) {
       this.local = local;
@@ -130,6 +132,9 @@ public final class PartRecorder<S, M> {
     this.store = context.store();
   }
 
+  /**
+   * Starts a part with the state at the cut. {@code hasEntries} says whether there was keyed state.
+   */
   public void begin(SnapshotId id, S state, boolean hasEntries) {
     check(!id.equals(pinned), "a part is never replaced while it may be restored");
     byte[] encoded = context.codec().encodeState(state);
@@ -185,6 +190,7 @@ public final class PartRecorder<S, M> {
     return messageBytes;
   }
 
+  /** Frees a part's content in memory. */
   private void release(@Nullable Part<S, M> part) {
     if (part != null && part.local != null) {
       part.local = null;
@@ -203,6 +209,7 @@ public final class PartRecorder<S, M> {
     return Objects.requireNonNull(part);
   }
 
+  /** Finishes a part whose channels have all closed, and returns its report for the initiator. */
   public Report finish(SnapshotId id) {
     Part<S, M> part = recording(id);
     part.state = PartState.FINISHED;
@@ -324,10 +331,7 @@ public final class PartRecorder<S, M> {
    */
   boolean isReadable(SnapshotId id) {
     Part<S, M> part = parts.get(id);
-    return part != null
-        && part.state.isFinished()
-        && !part.hasUnreadable
-        && !part.isOfOtherProcesses;
+    return part != null && part.state.isFinished() && !part.hasUnreadable && !part.hasOldMembers;
   }
 
   /** Says why a part is not {@linkplain #isReadable readable}. */
@@ -336,7 +340,7 @@ public final class PartRecorder<S, M> {
       return "%s doesn't have snapshot %s; it keeps the last %d complete ones of each initiator"
           .formatted(context.name(), id, limits.kept());
     }
-    if (Objects.requireNonNull(parts.get(id)).isOfOtherProcesses) {
+    if (Objects.requireNonNull(parts.get(id)).hasOldMembers) {
       return "snapshot %s was taken before the system of %s consisted of %s: take a new one"
           .formatted(id, context.name(), String.join(", ", context.topology().names()));
     }
@@ -396,7 +400,7 @@ public final class PartRecorder<S, M> {
     store.scan(PartKey.STATE.key(id), (key, value) -> state.add(value));
     Part<S, M> part = stored(id, state.getFirst());
     part.state = PartState.FINISHED;
-    part.isOfOtherProcesses = !added.isEmpty();
+    part.hasOldMembers = !added.isEmpty();
     String prefix = PartKey.prefix(id);
     store.scan(
         prefix,
@@ -405,7 +409,7 @@ public final class PartRecorder<S, M> {
             case STATE, UNDECIDED -> {}
             case KEYED -> part.hasEntries = true;
             case ADDED ->
-                part.isOfOtherProcesses =
+                part.hasOldMembers =
                     !Untrusted.parse(SavedTopology.parser(), value).getAddedList().equals(added);
             case RESULT -> {
               part.state = part.state.completed();
@@ -424,7 +428,11 @@ public final class PartRecorder<S, M> {
     }
   }
 
-  /** A part that a newer version of the application has written must not prevent the start. */
+  /**
+   * Returns a part with this stored state. Another version of the application may have written it,
+   * so a state that can't be decoded only makes the part unreadable. It must not keep the process
+   * from starting.
+   */
   private Part<S, M> stored(SnapshotId id, byte[] state) {
     Part<S, M> part;
     try {
@@ -441,7 +449,7 @@ public final class PartRecorder<S, M> {
     try {
       return context.codec().decodeMessage(message.toByteArray());
     } catch (MalformedException e) {
-      return null;
+      return null; // Marks the part as unreadable. A restore then says that it can't decode it.
     }
   }
 

@@ -125,11 +125,14 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
   private final Initiator<?, ?> initiator;
 
   private State state = new State.Idle();
+
+  /** How many restores this process has coordinated in this epoch. */
   private int attempts;
 
   /** The last attempt that this process has aborted, if any. */
   private @Nullable Attempt aborted;
 
+  /** The successful requests that the listener hasn't been told of yet, each with its deadline. */
   private final Map<String, Long> successes;
 
   /**
@@ -253,13 +256,19 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     return state instanceof State.Decided;
   }
 
-  /** Notes that the new epoch is durable, so that the coordinator will report its success. */
+  /** Called once the new epoch is durable, so that the coordinator will report its success. */
   public void succeeded(State.Decided decision) {
     if (!decision.request().isEmpty()) {
       successes.put(decision.request(), decision.deadline());
     }
   }
 
+  /**
+   * Starts to coordinate a restore. Repeating a request that is running or has succeeded starts no
+   * second one. If the snapshot's decision hasn't arrived yet, the restore waits for it.
+   *
+   * @throws EngineRefusedException if the restore can't start
+   */
   public void begin(
       String request, SnapshotId snapshot, OptionalInt tag, Duration timeout, long now) {
     if (tag.isPresent() && hasOtherTag(snapshot, tag.getAsInt())) {
@@ -336,6 +345,10 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     }
   }
 
+  /**
+   * Counts a member's vote. A promise for an attempt that we no longer know gets an abort, which
+   * frees the member.
+   */
   public void voteArrived(Peer peer, RestoreVote vote) {
     Attempt current = attempt(state);
     boolean isReady = vote.getReason().isEmpty();
@@ -428,9 +441,9 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
       resume(wanted, now);
     }
     if (state instanceof State.Coordinating mine && mine.deadline() <= now) {
-      List<String> silent = new ArrayList<>(peers.list().stream().map(Peer::name).toList());
-      silent.removeAll(mine.ready());
-      abort(mine, "no answer from " + String.join(", ", silent));
+      List<String> missing = new ArrayList<>(peers.list().stream().map(Peer::name).toList());
+      missing.removeAll(mine.ready());
+      abort(mine, "no answer from " + String.join(", ", missing));
     }
   }
 
@@ -455,6 +468,10 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     }
   }
 
+  /**
+   * Votes on a coordinator's request. A vote in favor is a promise, which is committed before it
+   * leaves.
+   */
   public void prepareArrived(Peer peer, RestorePrepare prepare, long now)
       throws MalformedException {
     SnapshotId snapshot = SnapshotIds.decode(prepare.getSnapshot());
@@ -469,7 +486,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     }
     String reason = refusalReason(peer, prepare, snapshot);
     if (reason == null) {
-      parts.markComplete(snapshot, prepare.getTag()); // The decision may never arrive.
+      parts.markComplete(snapshot, prepare.getTag()); // The restore discards decisions in flight.
       State before = state;
       become(
           new State.Prepared(

@@ -31,8 +31,8 @@ public final class SnapshotMachineStore {
   private final Set<SnapshotId> changedRecordings = new LinkedHashSet<>();
   private final Set<Integer> changedDecisions = new LinkedHashSet<>();
 
-  /** The loaded recordings that were begun with other processes than the present ones. */
-  private final List<SnapshotId> ofOtherProcesses = new ArrayList<>();
+  /** The loaded recordings that began before this process was restarted with different peers. */
+  private final List<SnapshotId> withOldMembers = new ArrayList<>();
 
   SnapshotMachineStore(BufferedStore store, Topology topology, List<String> added) {
     this.added = added;
@@ -62,7 +62,7 @@ public final class SnapshotMachineStore {
           } else if (topology.index(id.initiator()) < 0) {
             store.delete(key);
           } else {
-            ofOtherProcesses.add(id);
+            withOldMembers.add(id);
             changedRecordings.add(id);
             recordings.add(withoutCounts(id, saved));
           }
@@ -71,8 +71,9 @@ public final class SnapshotMachineStore {
   }
 
   /**
-   * The counts of a recording with other processes no longer matter, because it can't continue. It
-   * has all channels closed if only the process's own one was open, and otherwise none.
+   * Converts a recording that began with different peers. Its counts are indexed by the old list of
+   * processes, and it can't continue anyway. So we keep only whether it was finished, which it was
+   * if no marker is missing except from this process itself.
    */
   private RecordingState withoutCounts(SnapshotId id, SavedRecording saved) {
     boolean isFinished = saved.getAnnouncedList().stream().filter(count -> count < 0).count() <= 1;
@@ -81,8 +82,8 @@ public final class SnapshotMachineStore {
     return new RecordingState(id, announced, new long[topology.size()], 0, saved.getFailed());
   }
 
-  List<SnapshotId> ofOtherProcesses() {
-    return ofOtherProcesses;
+  List<SnapshotId> withOldMembers() {
+    return withOldMembers;
   }
 
   private RecordingState recording(SnapshotId id, SavedRecording saved) throws MalformedException {

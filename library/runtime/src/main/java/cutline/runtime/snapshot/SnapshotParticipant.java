@@ -127,6 +127,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     return machine;
   }
 
+  /** Passes a message to the machine, which records it where it is in flight, and delivers it. */
   public void messageArrived(Peer peer, Entry entry, List<SnapshotId> ids) {
     List<SnapshotId> carried = withoutPast(ids);
     ArrivedMessage<M> arrival =
@@ -156,8 +157,9 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   }
 
   /**
-   * A restore makes the machine forget all snapshots. If a faulty peer then named an old one, the
-   * machine would record it again, over the stored part or the cut of the keyed state.
+   * Returns whether this process has already recorded a snapshot that is no longer running. A
+   * restore makes the machine forget all snapshots. If a faulty peer then named an old one, the
+   * machine would record it again, and overwrite the stored part or the cut of the keyed state.
    */
   private boolean isPast(SnapshotId id) {
     return !machine.undecided().contains(id) && (recorder.has(id) || cuts.wasMade(id));
@@ -304,7 +306,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
       Peer initiator = peers.get(id.initiator());
       fragments.forEach(each -> initiator.append(Entry.newBuilder().setReport(each)));
       if (report.hasFailed() && initiator.isBacklogFull()) {
-        // Otherwise, the initiator would record the whole backlog before it learns of the failure.
+        // The logged report waits behind a full backlog, so we also send it unlogged. Otherwise,
+        // the initiator would record that whole backlog before it learns of the failure.
         initiator.sendUnlogged(Entry.newBuilder().setReport(fragments.getFirst()));
       }
     }
@@ -348,8 +351,9 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   }
 
   /**
-   * A restore discards the logs, and with them the decisions in flight. So a part from an earlier
-   * epoch stays undecided until its initiator connects, and lists its {@link #ownResults}.
+   * Decides this initiator's parts from earlier epochs. A restore discards the logs, and with them
+   * the decisions in flight. So a part from an earlier epoch stays undecided until its initiator
+   * connects, and lists its {@link #ownResults}.
    */
   void decideEarlierEpochs(String initiator, List<CompleteSnapshot> results) {
     for (SnapshotId id : recorder.ids()) {
@@ -361,7 +365,10 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     }
   }
 
-  /** The snapshot is COMPLETE if its initiator has listed it in {@code results}. */
+  /**
+   * Ends a snapshot whose decision we have missed. It is COMPLETE if its initiator has listed it in
+   * {@code results}.
+   */
   private void decideFromList(SnapshotId id, List<CompleteSnapshot> results) {
     results.stream()
         .filter(result -> result.getSnapshot().equals(SnapshotIds.encode(id)))
@@ -369,6 +376,10 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     forget(id);
   }
 
+  /**
+   * Sets a deadline for another initiator's snapshot: the longest timeout that it can have.
+   * Otherwise, if the initiator never came back, this process would record messages forever.
+   */
   private void expectDecision(SnapshotId id) {
     if (!id.initiator().equals(context.name())) {
       givesUpAt.put(
@@ -425,6 +436,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     return recorder;
   }
 
+  /** Returns whether the keyed state at a snapshot's cut is still available, or there was none. */
   boolean isKept(SnapshotId id) {
     return cuts.has(id) || recorder.hadNoEntries(id);
   }
@@ -445,6 +457,10 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
         .toList();
   }
 
+  /**
+   * Returns the next entries at a snapshot's cut. If there is no cut, the piece is empty or says
+   * why it has failed.
+   */
   public KeyedPiece.Builder piece(SnapshotId id, String after) throws Store.StoreException {
     KeyedPiece.Builder piece = keyed.piece(id, after);
     if (piece != null) {
@@ -455,6 +471,10 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
         .setFailed(wasEmpty ? "" : "too many later snapshots have been taken");
   }
 
+  /**
+   * Keeps a snapshot's part and cut while this process has promised to restore it. {@code null}
+   * ends that.
+   */
   void pin(@Nullable SnapshotId id) {
     recorder.pin(id);
     cuts.pin(id);
@@ -472,13 +492,14 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   }
 
   /** Returns the undecided snapshots that this process had joined before its peers changed. */
-  List<SnapshotId> ofOtherProcesses() {
-    return saved.ofOtherProcesses();
+  List<SnapshotId> withOldMembers() {
+    return saved.withOldMembers();
   }
 
   /**
-   * A large snapshot may be why the process has crashed. If it continued after a restart, the
-   * process could run out of memory at every start.
+   * After a restart, abandons the running snapshots if they have recorded many messages. They may
+   * be why the process has crashed. If they continued, the process could run out of memory at every
+   * start.
    */
   public void abandonIfLarge() {
     if (recorder.messageBytes() > limits.recordedBytes() / 8) {

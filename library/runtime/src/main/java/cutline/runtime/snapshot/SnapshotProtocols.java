@@ -40,7 +40,7 @@ public record SnapshotProtocols<S, M>(
 
   /** Ends the stored snapshots that can't continue after a start. */
   public void resume(long now) {
-    initiator.endSnapshotsOfOtherProcesses(now);
+    initiator.endSnapshotsWithOldMembers(now);
     participant.abandonIfLarge();
     initiator.abortIfLarge(now);
   }

@@ -31,19 +31,21 @@ public interface Store extends AutoCloseable {
   /**
    * Returns whether the store, when it was opened, was still where {@link #recordLocation} had last
    * found it. A new, copied, reloaded or promoted store isn't, so a newer one may exist elsewhere.
-   * A store that promises no durability is always in its place.
+   * We call such a store <i>moved</i>. A store that promises no durability never counts as moved.
    */
   default boolean isAtRecordedLocation() {
     return true;
   }
 
-  /** Records durably that the store belongs where it is now, because its peers have vouched. */
+  /**
+   * Durably records the store's present location. Call this once the peers have verified the store.
+   */
   default void recordLocation() throws StoreException {}
 
   /**
-   * Returns what an operator does to this store so that it counts as {@linkplain
-   * #isAtRecordedLocation in its place} at its next start, as an instruction such as "create the
-   * file ...".
+   * Returns what an operator must do so that a moved store counts as {@linkplain
+   * #isAtRecordedLocation not moved} at its next start. The result is an instruction, such as
+   * "create the file ...".
    */
   default String howToTrust() {
     return "";
@@ -51,7 +53,7 @@ public interface Store extends AutoCloseable {
 
   /**
    * Returns whether an operator has accepted, for this start, that the store lacks some commits.
-   * Such a store isn't in its place.
+   * Such a store counts as moved.
    */
   default boolean hasAcceptedLoss() {
     return false;
@@ -71,8 +73,8 @@ public interface Store extends AutoCloseable {
   }
 
   /**
-   * Shows the processes that are waiting for this store that its holder is alive. Any thread may
-   * call this. It neither waits nor fails.
+   * Tells the standby nodes that wait for this store that its owner is alive. Any thread may call
+   * this. It neither waits nor fails.
    */
   default void heartbeat() {}
 

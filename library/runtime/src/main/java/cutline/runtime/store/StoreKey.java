@@ -15,7 +15,9 @@ public enum StoreKey {
   PROCESS("process", OnRestore.REWRITE),
   /** The system's processes, and this process's channels. */
   TOPOLOGY("topology", OnRestore.KEEP),
-  /** The incarnation of this process that each peer has last met. */
+  /**
+   * The incarnation history: for each peer, the incarnation of this process that it has last met.
+   */
   STARTS("starts", OnRestore.KEEP),
   /** Marks a new store that is still being filled from a saved snapshot. */
   UNFINISHED("unfinished", OnRestore.KEEP),
@@ -34,10 +36,13 @@ public enum StoreKey {
   OLD_VALUES("old ", OnRestore.KEEP),
   /** While a restore changes the keyed state: its snapshot; empty if that had no keyed entries. */
   ROLLBACK("rollback", OnRestore.REWRITE),
-  /** The timers that have stopped or hung a process, by key. */
+  /** The poison records of timers that have crashed or hung a process, by the timer's key. */
   POISON_TIMER("timer note ", OnRestore.KEEP),
 
-  /** What each peer has sent and received. A restore keeps only its incarnation and objection. */
+  /**
+   * What each peer has sent and received. A restore keeps only its incarnation, and its report of a
+   * stale store.
+   */
   PEER("peer ", OnRestore.DELETE),
   /** The unacknowledged entries of the outgoing channels, by peer and number. */
   OUTBOX("entries ", OnRestore.DELETE),
@@ -46,7 +51,7 @@ public enum StoreKey {
    * number. A restore then adds those that were in flight.
    */
   REPLAY("replay", OnRestore.DELETE),
-  /** The messages that have stopped or hung a process, by number and sender. */
+  /** The poison records of messages that have crashed or hung a process, by number and sender. */
   POISON_MESSAGE("message note ", OnRestore.DELETE),
 
   /** The algorithm's state for each undecided snapshot. */

@@ -12,7 +12,7 @@ public final class StepClock {
   /** How long a step should take, in nanoseconds. */
   public static final long TARGET = Duration.ofMillis(10).toNanos();
 
-  /** How long one kind of work may take in a step, however little of it is done. */
+  /** How long one kind of work may take in a step, in nanoseconds, even if its batch isn't full. */
   public static final long LIMIT = Duration.ofMillis(100).toNanos();
 
   /** A step that takes longer than this can make a handshake time out. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class HeartbeatsTest {
 
-  private static final byte[] PULSE = Frame.newBuilder().setPulse(true).build().toByteArray();
+  private static final byte[] HEARTBEAT = Frame.newBuilder().setPulse(true).build().toByteArray();
 
   private static final class Wire implements Connection {
     final List<byte[]> sent = new ArrayList<>();
@@ -61,54 +61,54 @@ class HeartbeatsTest {
     session = new Session(wire, mailbox, null, false);
   }
 
-  private void hearHello(boolean offersPulses) throws MalformedException {
+  private void hearHello(boolean offersHeartbeats) throws MalformedException {
     session.received(
         Frame.newBuilder()
-            .setHello(Hello.newBuilder().setPulse(offersPulses))
+            .setHello(Hello.newBuilder().setPulse(offersHeartbeats))
             .build()
             .toByteArray());
   }
 
-  private void look(int times) {
+  private void check(int times) {
     for (int i = 0; i < times; i++) {
       mailbox.heartbeats().send();
-      mailbox.heartbeats().closeSilent();
+      mailbox.heartbeats().closeTimedOut();
     }
   }
 
   @Test
   void aConnectionEndsAfterTenLooksWithoutAByte() throws MalformedException {
     hearHello(true);
-    look(20);
+    check(20);
     assertThat(wire.isClosed).as("before this process has said hello").isFalse();
     session.greet(Hello.getDefaultInstance());
-    look(9);
+    check(9);
     wire.reads++;
-    look(10);
+    check(10);
     assertThat(wire.isClosed).isFalse();
-    assertThat(mailbox.heartbeats().closeSilent()).containsExactly("B");
+    assertThat(mailbox.heartbeats().closeTimedOut()).containsExactly("B");
     assertThat(wire.isClosed).isTrue();
-    assertThat(wire.sent.getLast()).isEqualTo(PULSE);
+    assertThat(wire.sent.getLast()).isEqualTo(HEARTBEAT);
   }
 
   @ParameterizedTest
   @CsvSource({"true, false", "false, true"})
-  void thereAreNoPulsesUnlessBothHellosOfferThem(boolean ours, boolean theirs)
+  void thereAreNoHeartbeatsUnlessBothHellosOfferThem(boolean ours, boolean theirs)
       throws MalformedException {
     if (!ours) {
       offerNoHeartbeats();
     }
     session.greet(Hello.getDefaultInstance());
     hearHello(theirs);
-    look(20);
+    check(20);
     assertThat(wire.sent).hasSize(1);
     assertThat(WireMessages.parse(wire.sent.getFirst()).getHello().getPulse()).isEqualTo(ours);
     assertThat(wire.isClosed).isFalse();
   }
 
   @Test
-  void aBranchKnowsNoPulse() {
+  void aBranchKnowsNoHeartbeat() {
     offerNoHeartbeats();
-    assertThatThrownBy(() -> session.received(PULSE)).hasMessageContaining("unknown kind");
+    assertThatThrownBy(() -> session.received(HEARTBEAT)).hasMessageContaining("unknown kind");
   }
 }

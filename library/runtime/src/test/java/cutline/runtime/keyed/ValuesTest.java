@@ -70,7 +70,7 @@ class ValuesTest {
 
   @ParameterizedTest
   @MethodSource("containers")
-  void anEarlierValueVouchesOnlyForWhatItShares(UnaryOperator<Object> container) {
+  void onlyFieldsSharedWithAnEarlierValueSkipTheCheck(UnaryOperator<Object> container) {
     Object shared = List.of(1);
     Object earlier = container.apply(shared);
 

@@ -198,7 +198,7 @@ class ApplicationTest {
   }
 
   @Test
-  void thereAreNoTicksWhileTheStateMayBeOutdated() throws Exception {
+  void thereAreNoTicksWhileTheStateMayBeStale() throws Exception {
     NodeConfig config = NodeUnderTest.config("A", 1);
     Engine<State, Coins> engine =
         new Engine<>(

@@ -65,7 +65,7 @@ public final class FragileStore implements Store {
     return commits;
   }
 
-  /** Returns a copy that knows that it isn't in its place. */
+  /** Returns a copy that knows that it was moved. */
   FragileStore moved() {
     FragileStore copy = copy();
     copy.isAtRecordedLocation = false;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Growth lets no wrong store in, and loses no process. The founders are B, D and F. */
+/** Growth lets no wrong store in, and loses no process. The initial members are B, D and F. */
 class GrowthMistakesTest {
 
   private static final String NEW = "BDEF";
@@ -17,7 +17,7 @@ class GrowthMistakesTest {
   private final Rollout system = new Rollout(1);
 
   @Test
-  void aFounderThatHasLostItsStoreIsRefusedEvenIfItMeetsTheNewcomerFirst() {
+  void anInitialMemberThatHasLostItsStoreIsRefusedEvenIfItMeetsTheJoiningNodeFirst() {
     FragileStore real = system.found().restoreOnce().roll("EB", NEW).stop(OLD).store("D");
     system.stores.remove("D");
     system.roll("DDDDD", NEW).roll("BF", NEW).run(6);
@@ -29,7 +29,8 @@ class GrowthMistakesTest {
   }
 
   @Test
-  void aFounderThatHasForgottenItsSnapshotIsRefusedAndCantBeLeftOut() throws Store.StoreException {
+  void anInitialMemberThatHasForgottenItsSnapshotIsRefusedAndCantBeLeftOut()
+      throws Store.StoreException {
     system.fill("BD").found().roll("EBDF", NEW).run(6);
     assertThat(system.connected("F")).isEmpty();
     assertThat(system.isUp("F")).isFalse();
@@ -39,7 +40,7 @@ class GrowthMistakesTest {
   }
 
   @Test
-  void aNewcomerThatLosesItsStoreAfterTheRolloutIsRefused() {
+  void aJoiningNodeThatLosesItsStoreAfterTheRolloutIsRefused() {
     SnapshotId before = system.found().snapshot("B");
     system.roll("BDFE", NEW).stop("E").stores.remove("E");
     assertThat(system.run(1).roll("E", NEW).isUp("E")).isFalse();
@@ -51,14 +52,16 @@ class GrowthMistakesTest {
   }
 
   @Test
-  void anOldCopyIsRefusedIfOnlyTheNewcomerKnowsBetter() {
+  void anOldCopyIsRefusedIfOnlyTheJoiningNodeKnowsBetter() {
     FragileStore copy = system.found().roll("EBF", NEW).stop(OLD).store("D").moved();
     system.roll("D", NEW).pay("D", "E").run(1);
     assertThat(system.get("E").purse().capture().balance()).isEqualTo(1);
     system.stop("DE").stores.put("D", copy);
     system.roll("BF", NEW);
-    assertThat(system.roll("DDD", OLD).isUp("D")).as("without the newcomer as a peer").isFalse();
-    assertThat(system.roll("D", NEW).isUp("D")).as("while the newcomer is down").isFalse();
+    assertThat(system.roll("DDD", OLD).isUp("D"))
+        .as("without the joining node as a peer")
+        .isFalse();
+    assertThat(system.roll("D", NEW).isUp("D")).as("while the joining node is down").isFalse();
     assertThat(system.roll("E", NEW).isUp("D")).isFalse();
     assertThat(system.told.warnings)
         .anyMatch(line -> line.startsWith("D was started from an old copy"));
@@ -75,7 +78,7 @@ class GrowthMistakesTest {
   }
 
   @Test
-  void aNameStaysIfOnlyTheNewcomerHasCompletedTheirHandshake() {
+  void aNameStaysIfOnlyTheJoiningNodeHasCompletedTheirHandshake() {
     system.found().roll(OLD, "ABDF").start("A", "ABDF");
     while (!system.connected("A").contains("B")) {
       system.step("B");
@@ -86,7 +89,7 @@ class GrowthMistakesTest {
   }
 
   @Test
-  void aNewcomerWithWrongPeersHoldsUpNobodyAndCorrectsThem() {
+  void aJoiningNodeWithWrongPeersHoldsUpNobodyAndCorrectsThem() {
     system.found().restoreOnce().roll("E", "BDEX");
     for (String name : Rollout.names(OLD)) {
       assertThat(system.start(name, NEW).isUp(name)).isTrue();
@@ -96,7 +99,7 @@ class GrowthMistakesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", OLD})
-  void aNewcomerThatHasRunAloneNeitherJoinsNorStopsAnybody(String filled)
+  void aJoiningNodeThatHasRunAloneNeitherJoinsNorStopsAnybody(String filled)
       throws Store.StoreException {
     system.fill(filled).found().roll("E", "E");
     assertThat(system.restore("E", system.snapshot("E"))).isEmpty();
@@ -118,7 +121,7 @@ class GrowthMistakesTest {
   }
 
   @Test
-  void aNewcomersFalseObjectionEndsWithItsStore() {
+  void aJoiningNodesFalseReportEndsWithItsStore() {
     FragileStore real = system.roll("B", "B").restoreOnce().stop("B").store("B");
     system.stores.remove("B");
     system.roll("EB", "BE").stop("B").stores.put("B", real);
@@ -128,14 +131,14 @@ class GrowthMistakesTest {
   }
 
   @Test
-  void anEmptyStoreClosesNoGateInASystemThatHasStartedFromASnapshot() throws Store.StoreException {
+  void anEmptyStoreBlocksNoCallsInASystemThatHasStartedFromASnapshot() throws Store.StoreException {
     system.fill(OLD).found().roll("EBDF", NEW).stop("E").stores.remove("E");
     assertThat(system.roll("E", NEW).run(6).isUp("E")).isFalse();
     assertThat(Rollout.names(OLD)).allMatch(system::isUp);
   }
 
   @Test
-  void aNewcomerWithAnotherSystemsNameNeitherJoinsNorClosesAGate() {
+  void aJoiningNodeWithAnotherSystemsNameNeitherJoinsNorHoldsUpAnybody() {
     system.found().system = "typo";
     system.roll("E", NEW).system = "bank";
     system.roll(OLD, NEW).run(6);

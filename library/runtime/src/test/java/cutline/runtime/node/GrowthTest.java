@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** B, D and F add newcomers. A dials them all, Z is dialed by all, and E does some of each. */
+/** B, D and F add joining nodes. A dials them all, Z is dialed by all, and E does some of each. */
 class GrowthTest {
 
   private final Rollout system = new Rollout(1);
@@ -32,8 +32,8 @@ class GrowthTest {
 
   @ParameterizedTest
   @CsvSource({"A,ABDF", "Z,ZBDF", "A,BDFA", "Z,BDFZ", "E,FEBD"})
-  void oldProcessesNeverWaitForANewcomerThatKnowsNeitherOriginNorEpoch(String fresh, String order)
-      throws Store.StoreException {
+  void oldProcessesNeverWaitForAJoiningNodeThatKnowsNeitherOriginNorEpoch(
+      String fresh, String order) throws Store.StoreException {
     system.fill(OLD).found().restoreOnce();
     for (String name : order.chars().mapToObj(Character::toString).toList()) {
       assertThat(system.running.containsKey(fresh) && system.isUp(fresh)).isFalse();
@@ -70,7 +70,7 @@ class GrowthTest {
   }
 
   @Test
-  void aNewcomerJoinsSnapshotsWhoseNumbersAreHigh() {
+  void aJoiningNodeJoinsSnapshotsWhoseNumbersAreHigh() {
     system.found();
     for (int taken = 0; taken < 1_100; taken++) {
       var _ = system.initiate("B");
@@ -81,17 +81,17 @@ class GrowthTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", OLD})
-  void aNewcomerThatHasJoinedIsNoEvidenceAgainstAnother(String filled) throws Store.StoreException {
+  void aJoiningNodeThatHasJoinedDoesNotHoldUpAnother(String filled) throws Store.StoreException {
     system.fill(filled).found().restoreOnce().restoreOnce();
     system.roll("AZ", "ABDFZ").roll("B", "ABDF").run(6).roll(OLD, "ABDFZ");
     system.restoreOnce().finish("ABDFZ");
   }
 
   @Test
-  void aNewcomerIsUpOnlyOnceItHasBeenConnectedToEveryPeer() {
+  void aJoiningNodeIsUpOnlyOnceItHasBeenConnectedToEveryPeer() {
     system.found().roll("ABDF", "ABDFZ");
     assertThat(system.isUp("A")).isFalse();
-    system.roll(OLD, OLD).roll("Z", "ABDFZ").run(6); // All peers have vouched for A by now.
+    system.roll(OLD, OLD).roll("Z", "ABDFZ").run(6); // All peers have verified A by now.
     assertThat(system.isUp("A")).isFalse();
     assertThat(system.roll("A", "ABDFZ").isUp("A")).isFalse();
     system.snapshot("B");
@@ -99,7 +99,7 @@ class GrowthTest {
   }
 
   @Test
-  void aWaitingNewcomerAndThePeerThatLacksItSayWhatToDo() {
+  void aWaitingJoiningNodeAndThePeerThatLacksItSayWhatToDo() {
     system.found().roll("EBD", "BDEF").run(10);
     assertThat(system.told.warnings)
         .anyMatch(line ->
@@ -137,7 +137,7 @@ class GrowthTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"A", "Z"})
-  void aPromisedRestoreFinishesBeforeTheNewcomerConnects(String fresh) {
+  void aPromisedRestoreFinishesBeforeTheJoiningNodeConnects(String fresh) {
     String set = OLD + fresh;
     SnapshotId before = system.found().snapshot("B");
     system.roll(fresh + "BF", set).roll("BF", OLD); // So that only D's answer is missing.
@@ -153,7 +153,7 @@ class GrowthTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"A", "Z"})
-  void aMovedStoreNeedsOnlyTheNewcomersAnswer(String fresh) {
+  void aMovedStoreNeedsOnlyTheJoiningNodesAnswer(String fresh) {
     String set = OLD + fresh;
     system.found().restoreOnce().move("D").roll("D", set);
     assertThat(system.isUp("D")).isFalse();
@@ -164,7 +164,7 @@ class GrowthTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"A", "Z"})
-  void aMovedStoreWithAPromiseAndANewcomerDontWaitForEachOther(String fresh) {
+  void aMovedStoreWithAPromiseAndAJoiningNodeDontWaitForEachOther(String fresh) {
     SnapshotId before = system.found().snapshot("B");
     system.frozen.add("F");
     system.beginRestore("B", before);
@@ -187,7 +187,7 @@ class GrowthTest {
   }
 
   @Test
-  void aNewcomerThatLosesItsStoreDuringTheRolloutStartsAgain() {
+  void aJoiningNodeThatLosesItsStoreDuringTheRolloutStartsAgain() {
     system.found().restoreOnce().roll("EBF", "BDEF").pay("B", "E").run(1);
     system.stop("E").stores.remove("E");
     system.roll("ED", "BDEF");
@@ -196,7 +196,7 @@ class GrowthTest {
   }
 
   @Test
-  void aSuccessorWithTheOldPeersKeepsWorkingAndHoldsUpOnlyTheNewcomer() {
+  void aSuccessorWithTheOldPeersKeepsWorkingAndHoldsUpOnlyTheJoiningNode() {
     system.found().roll("EB", "BDEF").roll("B", OLD).roll("FD", "BDEF");
     assertThat(system.isUp("B")).isTrue();
     assertThat(system.isUp("E")).isFalse();

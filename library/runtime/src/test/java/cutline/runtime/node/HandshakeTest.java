@@ -37,10 +37,10 @@ class HandshakeTest extends HandshakeFixture {
 
   @Test
   void anotherSystemIsRefused() {
-    PlayedPeer stray = a(greetingOfA().setSystem("other"));
-    assertThat(stray.refusalHeard().orElseThrow().getOtherSystem()).isTrue();
+    PlayedPeer ofOtherSystem = a(greetingOfA().setSystem("other"));
+    assertThat(ofOtherSystem.refusalHeard().orElseThrow().getOtherSystem()).isTrue();
     assertRefused(
-        stray,
+        ofOtherSystem,
         Code.WRONG_IDENTITY,
         "they belong to different systems (A belongs to other, B belongs to bank)");
     assertThat(b.told.warnings)

@@ -207,7 +207,7 @@ class InvariantsTest extends RestoreScene {
   }
 
   @Test
-  void anOutdatedProcessAbandonsAHandshakeThatItHasAnswered() {
+  void aStaleProcessAbandonsAHandshakeThatItHasAnswered() {
     NodeUnderTest under = NodeUnderTest.named("B");
     PlayedPeer answered = PlayedPeer.dials(under, "A");
     answered.says(answered.hello());

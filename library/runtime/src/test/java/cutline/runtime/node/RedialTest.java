@@ -86,7 +86,7 @@ class RedialTest extends HandshakeFixture {
   }
 
   @Test
-  void aPeerThatHasAnsweredAHelloMayBeSilent() {
+  void aPeerThatHasAnsweredAHelloMayStayIdle() {
     PlayedPeer c = PlayedPeer.connected(b, "C");
     b.after(Duration.ofDays(1));
     assertThat(c.isClosed()).isFalse();
@@ -102,7 +102,7 @@ class RedialTest extends HandshakeFixture {
   }
 
   @Test
-  void aQuestionFromAPeerThatWasDownEndsTheDelay() {
+  void aProbeFromAPeerThatWasDownEndsTheDelay() {
     b.takeDial("C").failed(DialFailure.absent("connection refused"));
     b.step();
     assertThat(b.isDialing("C")).isFalse();

@@ -248,7 +248,7 @@ class RestoreCoordinatorTest extends RestoreScene {
   }
 
   @Test
-  void silentMembersAreNamedAtTheDeadline() {
+  void membersThatHaveNotVotedAreNamedAtTheDeadline() {
     a.soon().restore("back", FIRST, TIMEOUT);
     long deadline = a.now + TIMEOUT.toNanos();
     b.says(vote(3, ATTEMPT, ""));

@@ -218,14 +218,14 @@ class RestoredEpochTest extends RestoreScene {
     PlayedPeer ofC = PlayedPeer.connected(member, "C").says(marker(1, FIRST, 0));
     PlayedPeer.connected(member, "A").says(marker(1, FIRST, 0)).says(prepare(0, ATTEMPT, 1, FIRST));
     ofC.close();
-    PlayedPeer silent = PlayedPeer.accepts(member.step().soon(), "C");
+    PlayedPeer unanswered = PlayedPeer.accepts(member.step().soon(), "C");
     PlayedPeer answered = PlayedPeer.dials(member, "A");
     answered.says(hello(answered.greeting().setSent(1)));
-    assertThat(List.of(silent, answered)).noneMatch(PlayedPeer::isClosed);
+    assertThat(List.of(unanswered, answered)).noneMatch(PlayedPeer::isClosed);
 
     PlayedPeer restored = PlayedPeer.dials(member, "A");
     restored.says(helloOf(restored, 1, ATTEMPT));
-    assertThat(List.of(silent, answered)).allMatch(PlayedPeer::isClosed);
+    assertThat(List.of(unanswered, answered)).allMatch(PlayedPeer::isClosed);
   }
 
   @Test

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A system that may grow, in virtual time. Each process has a letter as its name, so {@code "BDF"}
- * is a set of processes. The founders B, D and F have all the coins.
+ * is a set of processes. The initial members B, D and F have all the coins.
  */
 final class Rollout {
 
@@ -76,9 +76,9 @@ final class Rollout {
     return roll(OLD, OLD);
   }
 
-  /** Fills these founders' stores as if from a saved snapshot. */
-  Rollout fill(String founders) throws Store.StoreException {
-    for (String name : names(founders)) {
+  /** Fills these initial members' stores as if from a saved snapshot. */
+  Rollout fill(String initialMembers) throws Store.StoreException {
+    for (String name : names(initialMembers)) {
       byte[] state = codec.encodeState(new Purse(SHARE, Purse.Habit.KEEP).capture());
       ProcessPart part =
           ProcessPart.newBuilder()
@@ -138,7 +138,7 @@ final class Rollout {
     return this;
   }
 
-  /** Stops a process, and copies its store to another place. */
+  /** Stops a process, and copies its store to another location. */
   Rollout move(String name) {
     stop(name).stores.put(name, store(name).moved());
     return this;

@@ -77,7 +77,7 @@ class StaleStoreTest extends HandshakeFixture {
   }
 
   @Test
-  void anOutdatedProcessMakesNoTransfers() {
+  void aStaleProcessMakesNoTransfers() {
     PlayedPeer a = agreed(greetingOfA());
     PlayedPeer.accepts(b, "C").says(refusal(Code.OUTDATED, "we have received more"));
     assertThat(a.isClosed()).isTrue();
@@ -95,7 +95,7 @@ class StaleStoreTest extends HandshakeFixture {
   }
 
   @Test
-  void anOutdatedProcessStaysOutdatedAfterARestart() {
+  void aStaleProcessStaysStaleAfterARestart() {
     PlayedPeer.accepts(b, "C").says(refusal(Code.OUTDATED, "we have received more"));
     NodeUnderTest later = b.restarted(NodeUnderTest.config("B", 2));
     assertThat(later.pay("A", 5)).isPresent();
@@ -110,7 +110,7 @@ class StaleStoreTest extends HandshakeFixture {
    * has forgotten. The digests reveal that the new entries differ from the old ones.
    */
   @Test
-  void aProcessWithDifferentEntriesUnderTheSameNumbersIsOutdated() {
+  void aProcessWithDifferentEntriesUnderTheSameNumbersIsStale() {
     NodeUnderTest node = NodeUnderTest.named("A");
     node.pay("B", 5);
     node.pay("B", 6);

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** B starts, and asks its peers: A, which dials B for the channels, and C, which B dials. */
+/** B starts, and probes its peers: A, which dials B for the channels, and C, which B dials. */
 class StartupCheckTest {
 
   private FragileStore store = new FragileStore();
@@ -56,13 +56,13 @@ class StartupCheckTest {
     b.step();
   }
 
-  private void vouches(String peer) {
+  private void verifies(String peer) {
     answers(peer, hello -> hello);
   }
 
   private void meetAll() {
-    vouches("A");
-    vouches("C");
+    verifies("A");
+    verifies("C");
     PlayedPeer.connected(b, "A");
     PlayedPeer.connected(b, "C");
   }
@@ -84,7 +84,7 @@ class StartupCheckTest {
   @ValueSource(strings = {"A", "C"})
   void aStoreInItsPlaceSkipsAPeerThatIsDown(String peer) {
     CompletableFuture<String> request = b.beginRequest();
-    vouches(other(peer));
+    verifies(other(peer));
     assertThat(request).isNotDone();
     isDown(peer);
     assertThat(request).isCompletedWithValue("confirmed");
@@ -103,7 +103,7 @@ class StartupCheckTest {
   @ParameterizedTest
   @EnumSource(names = {"NOT_READY", "WRONG_IDENTITY", "LOG_MISMATCH", "CONNECTED"})
   void aPeerThatRefusesIsRunningAndIsNotSkipped(Code code) {
-    vouches("C");
+    verifies("C");
     PlayedPeer.accepts(b, "A").says(refusal(code, "no"));
     assertThat(soon().request()).isEqualTo("waiting");
     isDown("A");
@@ -111,9 +111,9 @@ class StartupCheckTest {
   }
 
   @Test
-  void aWrongProcessAtOneAddressDoesNotHideTheWitnessAtTheOther() {
+  void aWrongProcessAtOneAddressDoesNotHideThePeerThatRemembersAtTheOther() {
     b.addressesPerPeer = 2;
-    vouches("C");
+    verifies("C");
     PlayedPeer.accepts(b, "A").says(refusal(Code.NOT_READY, "loading"));
     soon();
     answers("A", hello -> hello.setOutdated(true));
@@ -123,20 +123,20 @@ class StartupCheckTest {
   }
 
   @Test
-  void anOutdatedProcessIsNoRival() {
-    for (boolean isOutdated : List.of(false, true)) {
-      if (isOutdated) {
+  void aStaleProcessDoesNotCountAsADuplicate() {
+    for (boolean isStale : List.of(false, true)) {
+      if (isStale) {
         answers("A", remembering(2, 77));
       }
       PlayedPeer other = PlayedPeer.dials(b, "B");
       other.says(hello(other.greeting().setQuestion(true)));
       assertThat(other.isClosed()).isTrue();
-      assertThat(other.heard()).hasSize(isOutdated ? 0 : 1);
+      assertThat(other.heard()).hasSize(isStale ? 0 : 1);
     }
   }
 
   @Test
-  void aPeerThatKnowsNoQuestionsVouchesWithItsOrdinaryHello() {
+  void aPeerThatKnowsNoProbesVerifiesWithItsOrdinaryHello() {
     start(store.moved());
     PlayedPeer.accepts(b, "A").says(refusal(Code.WRONG_IDENTITY, "A connects to B"));
     answers("C", Hello.Builder::clearKnown);
@@ -154,7 +154,7 @@ class StartupCheckTest {
     meetAll();
     start(store.moved());
     CompletableFuture<String> request = b.beginRequest();
-    vouches(other(peer));
+    verifies(other(peer));
     isDown(peer);
     b.after(Duration.ofSeconds(10).minusNanos(1));
     assertThat(request).isNotDone();
@@ -164,8 +164,8 @@ class StartupCheckTest {
         .endsWith("say so, and restart");
     assertThat(b.told.warnings.getLast()).startsWith("B is waiting for " + peer);
 
-    vouches(other(peer));
-    vouches(peer);
+    verifies(other(peer));
+    verifies(peer);
     PlayedPeer.connected(b, other(peer));
     assertThat(b.request()).isEqualTo("waiting");
     assertThat(store.isAtRecordedLocation()).isFalse();
@@ -182,19 +182,19 @@ class StartupCheckTest {
   }
 
   @Test
-  void noHandshakeIsAnsweredBeforeAllHaveVouched() {
+  void noHandshakeIsAnsweredBeforeAllHaveVerified() {
     PlayedPeer a = PlayedPeer.dials(b, "A");
     a.says(a.hello());
     assertThat(a.heard()).isEmpty();
-    vouches("C");
+    verifies("C");
     assertThat(a.helloHeard()).isPresent();
   }
 
   @Test
-  void requestsKeepTheirOrderAtTheGate() {
+  void requestsKeepTheirOrderDuringTheCheck() {
     List<Integer> order = new ArrayList<>();
     var _ = b.engine.call(Need.CURRENT_STATE, _ -> order.add(1));
-    vouches("A");
+    verifies("A");
     PlayedPeer c = PlayedPeer.accepts(b, "C");
     c.arrive(c.hello());
     var _ = b.engine.call(Need.CURRENT_STATE, _ -> order.add(2));
@@ -203,7 +203,7 @@ class StartupCheckTest {
   }
 
   @Test
-  void aQuestionIsAnsweredAtOnceAndChangesNothing() {
+  void aProbeIsAnsweredAtOnceAndChangesNothing() {
     int commits = store.commits();
     PlayedPeer c = PlayedPeer.dials(b, "C");
     c.says(hello(remembering(9, 9).apply(c.greeting()).setQuestion(true).setReceived(5)));
@@ -226,31 +226,31 @@ class StartupCheckTest {
   @ParameterizedTest
   @ValueSource(strings = {"A", "C"})
   void aSecondProcessWaitsWhileTheFirstIsConnected(String peer) {
-    vouches(other(peer));
+    verifies(other(peer));
     answers(peer, hello -> hello.setOccupied(true));
     assertThat(soon().request()).isEqualTo("waiting");
-    vouches(peer);
+    verifies(peer);
     assertThat(b.request()).isEqualTo("confirmed");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"A", "C"})
-  void noRestartGetsAnOldCopyIn(String witness) {
+  void noRestartGetsAnOldCopyIn(String peer) {
     meetAll();
     FragileStore copy = store.copy();
     start(store);
     meetAll();
     for (int start = 0; start < 4; start++) {
       start(copy);
-      vouches(other(witness));
+      verifies(other(peer));
       if (start % 2 == 0) {
-        answers(witness, remembering(2, 2));
+        answers(peer, remembering(2, 2));
       } else {
-        isDown(witness);
+        isDown(peer);
       }
       assertThat(b.request())
           .startsWith("OUTDATED_STATE")
-          .contains(witness + " remembers an incarnation of B that this store lacks");
+          .contains(peer + " remembers an incarnation of B that this store lacks");
     }
   }
 
@@ -270,7 +270,7 @@ class StartupCheckTest {
 
     start(refused.withAcceptedLoss());
     answers("A", remembering(7, 77));
-    vouches("C");
+    verifies("C");
     assertThat(PlayedPeer.connected(b, "A").helloHeard().orElseThrow().getIncarnation())
         .isGreaterThan(7);
     PlayedPeer.connected(b, "C");
@@ -295,8 +295,8 @@ class StartupCheckTest {
     meetAll();
     start(store); // Meets nobody.
     start(store);
-    vouches("A");
-    vouches("C");
+    verifies("A");
+    verifies("C");
     PlayedPeer.connected(b, "C");
     start(store);
     answers("A", remembering(1, 1));
@@ -305,22 +305,22 @@ class StartupCheckTest {
   }
 
   @Test
-  void onlyAPeerWithACleanRecordWithdrawsAnObjection() {
-    vouches("A");
+  void onlyAPeerWithACleanRecordWithdrawsItsReportOfAStaleStore() {
+    verifies("A");
     answers("C", remembering(1, 77));
     soon();
     answers("C", hello -> hello.setOutdated(true));
     soon();
     answers("C", Hello.Builder::clearKnown);
     assertThat(soon().request()).startsWith("OUTDATED_STATE");
-    vouches("C");
+    verifies("C");
     assertThat(b.request()).isEqualTo("confirmed");
   }
 
   @Test
   void aRunningProcessFindsOutThatItWasLeftBehind() {
-    vouches("A");
-    vouches("C");
+    verifies("A");
+    verifies("C");
     PlayedPeer.connected(b, "C");
     PlayedPeer.connected(b, "A").close();
     b.step().after(Duration.ofSeconds(5));
@@ -329,11 +329,11 @@ class StartupCheckTest {
   }
 
   @Test
-  void aStrayProcessClosesTheGateOnlyWhileItIsThere() {
-    vouches("C");
+  void aProcessOfAnotherSystemBlocksCallsOnlyWhileItIsThere() {
+    verifies("C");
     isDown("A");
     for (int round = 0; round < 8; round++) {
-      strayDials("A");
+      otherSystemDials("A");
       soon();
       isDown("A"); // It runs at another address.
       assertThat(b.request()).isEqualTo("waiting");
@@ -344,9 +344,9 @@ class StartupCheckTest {
   }
 
   @Test
-  void aStrayProcessAtAPeersAddressClosesTheGateToo() {
-    vouches("A");
-    vouches("C");
+  void aProcessOfAnotherSystemAtAPeersAddressBlocksCallsToo() {
+    verifies("A");
+    verifies("C");
     Refusal.Builder refusal = Refusal.newBuilder().setCode(Code.WRONG_IDENTITY);
     PlayedPeer.accepts(b, "C").says(Frame.newBuilder().setRefusal(refusal).build());
     assertThat(b.request()).as("another name at this address").isEqualTo("confirmed");
@@ -357,30 +357,30 @@ class StartupCheckTest {
   }
 
   @Test
-  void theRightPeerOutweighsAStrayProcess() {
-    vouches("A");
-    vouches("C");
-    strayDials("A");
+  void theRightPeerOutweighsAProcessOfAnotherSystem() {
+    verifies("A");
+    verifies("C");
+    otherSystemDials("A");
     assertThat(b.request()).isEqualTo("waiting");
     PlayedPeer.connected(b, "A");
-    strayDials("A");
+    otherSystemDials("A");
     assertThat(b.request()).isEqualTo("confirmed");
   }
 
-  private void strayDials(String name) {
-    PlayedPeer stray = PlayedPeer.dials(b, name);
-    stray.says(hello(stray.greeting().setSystem("other").setQuestion(true)));
+  private void otherSystemDials(String name) {
+    PlayedPeer other = PlayedPeer.dials(b, name);
+    other.says(hello(other.greeting().setSystem("other").setQuestion(true)));
   }
 
   @Test
-  void aRivalHoldsTheProcessUpUntilItHasStopped() {
+  void aDuplicateHoldsTheProcessUpUntilItHasStopped() {
     b =
         NodeUnderTest.probing(
             NodeUnderTest.config("B", 1).with(Probes.PEERS_AND_DUPLICATE),
             new FragileStore(),
             null);
-    vouches("A");
-    vouches("C");
+    verifies("A");
+    verifies("C");
     PlayedPeer.accepts(b, "B").says(refusal(Code.WRONG_IDENTITY, "B is not a peer of B"));
     assertThat(soon().request()).isEqualTo("waiting");
     assertThat(b.isDialing("C")).isFalse();
@@ -403,10 +403,10 @@ class StartupCheckTest {
     StoredProcess.create(filled, "bank", ChannelOrder.FIFO, part.build());
     NodeConfig config = NodeUnderTest.config("B", 2).forLibrary(Probes.PEERS);
     b = NodeUnderTest.probing(config, filled.moved(), isObserved ? (_, _) -> {} : null);
-    vouches("A");
+    verifies("A");
     assertThat(b.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE);
     assertThat(b.engine.nextStep()).isGreaterThan(b.now);
-    vouches("C");
+    verifies("C");
     assertThat(b.purse.capture().balance()).isEqualTo(NodeUnderTest.SHARE + 5);
   }
 }

@@ -18,39 +18,39 @@ import org.junit.jupiter.api.Test;
 
 class WatchdogTest {
 
-  /** Runs the watchdog's looks only when the test asks for them. */
-  private static final class Looks extends ScheduledThreadPoolExecutor {
-    private Runnable look = () -> {};
+  /** Runs the watchdog's checks only when the test asks for them. */
+  private static final class Checks extends ScheduledThreadPoolExecutor {
+    private Runnable check = () -> {};
 
-    Looks() {
+    Checks() {
       super(1);
     }
 
     @Override
     public ScheduledFuture<?> scheduleWithFixedDelay(
         Runnable task, long first, long interval, TimeUnit unit) {
-      look = task;
+      check = task;
       return schedule(() -> {}, 0, unit);
     }
 
     void run(int times) {
       for (int i = 0; i < times; i++) {
-        look.run();
+        check.run();
       }
     }
   }
 
   /** A store that another process has taken over. */
   private static final class LostStore implements Store {
-    int pulses;
+    int heartbeats;
     boolean isBroken;
 
     @Override
     public void heartbeat() {
       if (isBroken) {
-        throw new IllegalStateException("a bug");
+        throw new AssertionError("a bug");
       }
-      pulses++;
+      heartbeats++;
     }
 
     @Override
@@ -68,29 +68,29 @@ class WatchdogTest {
     public void close() {}
   }
 
-  private final Looks looks = new Looks();
+  private final Checks checks = new Checks();
   private final LostStore store = new LostStore();
   private final List<String> stopReasons = new ArrayList<>();
 
   @AutoClose
   private final Watchdog watchdog =
-      new Watchdog("B", store, Duration.ofSeconds(2), System.getLogger("watchdog"), looks);
+      new Watchdog("B", store, Duration.ofSeconds(2), System.getLogger("watchdog"), checks);
 
   @BeforeEach
   void beginWorkThatNeverEnds() {
     watchdog.attach(NodeUnderTest.named("B").engine, stopReasons::add);
     watchdog.progress().beginOwnWork();
-    looks.run(1);
+    checks.run(1);
   }
 
   @Test
-  void thePulseStopsAtTheHangTimeout() {
-    looks.run(3);
+  void theHeartbeatStopsAtTheHangTimeout() {
+    checks.run(3);
     assertThat(watchdog.isHung()).isFalse();
-    assertThat(store.pulses).isEqualTo(4);
-    looks.run(1);
+    assertThat(store.heartbeats).isEqualTo(4);
+    checks.run(1);
     assertThat(watchdog.isHung()).isTrue();
-    assertThat(store.pulses).isEqualTo(4);
+    assertThat(store.heartbeats).isEqualTo(4);
   }
 
   @Test
@@ -99,21 +99,21 @@ class WatchdogTest {
     Logger log = Logger.getLogger("watchdog");
     log.setFilter(line -> !logged.add(line.getThrown()));
     store.isBroken = true;
-    looks.run(2);
+    checks.run(2);
     log.setFilter(null);
     store.isBroken = false;
-    looks.run(1);
+    checks.run(1);
     assertThat(logged).extracting(Throwable::getMessage).containsExactly("a bug");
-    assertThat(store.pulses).isEqualTo(2);
+    assertThat(store.heartbeats).isEqualTo(2);
   }
 
   @Test
-  void aSilentProcessFindsOutAfterThirtyLooksThatItHasBeenReplaced() {
-    looks.run(4);
+  void aHungProcessFindsOutAfterThirtyChecksThatItHasBeenReplaced() {
+    checks.run(4);
     assertThat(watchdog.hasStoppedHeartbeat()).isTrue();
-    looks.run(29);
+    checks.run(29);
     assertThat(stopReasons).isEmpty();
-    looks.run(1);
+    checks.run(1);
     assertThat(stopReasons).containsExactly("B stops: it has been replaced");
   }
 }

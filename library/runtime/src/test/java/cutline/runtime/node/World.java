@@ -388,13 +388,13 @@ public final class World {
   }
 
   private void shuffleWhatIsUnordered(Host host) {
-    Map<Session, List<Integer>> places = new LinkedHashMap<>();
-    for (int place = 0; place < host.pending.size(); place++) {
-      if (host.pending.get(place) instanceof Mail.Arrived arrived && isUnordered(host, arrived)) {
-        places.computeIfAbsent(arrived.session(), _ -> new ArrayList<>()).add(place);
+    Map<Session, List<Integer>> slots = new LinkedHashMap<>();
+    for (int slot = 0; slot < host.pending.size(); slot++) {
+      if (host.pending.get(slot) instanceof Mail.Arrived arrived && isUnordered(host, arrived)) {
+        slots.computeIfAbsent(arrived.session(), _ -> new ArrayList<>()).add(slot);
       }
     }
-    places
+    slots
         .values()
         .forEach(each -> {
           List<Mail> events = new ArrayList<>(each.stream().map(host.pending::get).toList());

@@ -9,22 +9,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a call is refused. A user's call is checked twice: on the caller's thread when it
- * arrives, so that nothing piles up before a process that is stuck, and on the process's thread
- * when its turn has come. A refused call has changed nothing.
+ * arrives, so that calls don't pile up while the process is stuck, and on the process's thread when
+ * its turn has come. A refused call has changed nothing.
  */
 public final class CallAdmission {
 
   /** What a call needs from the process. */
   public enum Need {
-    /** Nothing: the call runs in every state, as a question about the process's status must. */
+    /** Nothing: the call runs in every state, as a query of the process's status must. */
     NOTHING,
-    /** A state that a user may rely on, so the peers must have vouched for the store. */
+    /** A state that a user may rely on, so the process must have passed its start-up check. */
     CURRENT_STATE,
-    /** A current state that no restore is about to undo. */
+    /** A verified state that no restore is about to undo. */
     LASTING_STATE
   }
 
-  /** This many calls take about a third of a heap of 256 MB. */
+  /** The most calls that may be waiting. That many take about a third of a heap of 256 MB. */
   private static final int MAX_PENDING = 131_072;
 
   private static final String TOO_MANY =

@@ -11,7 +11,7 @@ public final class Status {
 
   /** How far the start-up check has come. */
   public enum State {
-    /** A peer has shown that the store isn't the newest. The process only exchanges probes. */
+    /** A peer remembers something that the store lacks. The process only exchanges probes. */
     STALE,
     /** Some peers haven't verified the store yet. The process only exchanges probes. */
     PROBING,
@@ -66,7 +66,7 @@ public final class Status {
     return restoring;
   }
 
-  /** Notes that the process has agreed to a restore; {@code null} once that is over. */
+  /** Sets the snapshot that the process has agreed to restore; {@code null} once that is over. */
   public void setRestoring(@Nullable SnapshotId snapshot) {
     restoring = snapshot;
   }
