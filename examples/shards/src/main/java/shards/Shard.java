@@ -19,9 +19,9 @@ import shards.Message.Payment;
  */
 public final class Shard implements Application<Boolean, Message> {
 
-  static final List<String> FOUNDERS = List.of("A", "B");
+  static final List<String> INITIAL_MEMBERS = List.of("A", "B");
   static final List<String> IDS =
-      FOUNDERS.stream()
+      INITIAL_MEMBERS.stream()
           .flatMap(home -> IntStream.rangeClosed(1, 6).mapToObj(number -> home + "-" + number))
           .toList();
   static final long OPENING_BALANCE = 100;
@@ -37,7 +37,7 @@ public final class Shard implements Application<Boolean, Message> {
   }
 
   /**
-   * Opens a founder's accounts, or asks the others for a share of theirs. A new node runs no call
+   * Opens an initial member's accounts, or asks the others for a share. A new node runs no call
    * until all others know it, so they can answer.
    */
   void startOnce(Context<Message> context) {
@@ -45,7 +45,7 @@ public final class Shard implements Application<Boolean, Message> {
       return;
     }
     hasStarted = true;
-    if (FOUNDERS.contains(name)) {
+    if (INITIAL_MEMBERS.contains(name)) {
       IDS.stream()
           .filter(id -> home(id).equals(name))
           .forEach(id -> put(id, new Account(OPENING_BALANCE, 0, null), context));

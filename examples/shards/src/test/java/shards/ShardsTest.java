@@ -20,12 +20,12 @@ class ShardsTest {
   private static final List<String> ALL = List.of("A", "B", "C");
 
   private final TestSystem<Boolean, Message> system = new TestSystem<>(Message.CODEC);
-  private final TestNode<Boolean, Message, Shard> a = founder(system, "A");
-  private final TestNode<Boolean, Message, Shard> b = founder(system, "B");
+  private final TestNode<Boolean, Message, Shard> a = initialMember(system, "A");
+  private final TestNode<Boolean, Message, Shard> b = initialMember(system, "B");
 
-  private static TestNode<Boolean, Message, Shard> founder(
+  private static TestNode<Boolean, Message, Shard> initialMember(
       TestSystem<Boolean, Message> system, String name) {
-    return system.add(name, () -> new Shard(name, Shard.FOUNDERS));
+    return system.add(name, () -> new Shard(name, Shard.INITIAL_MEMBERS));
   }
 
   /** Adds C, which asks for its share. That request is still in flight. */
@@ -88,8 +88,8 @@ class ShardsTest {
 
   static void scenario(Scenario<Boolean, Message> scenario) {
     var system = scenario.system();
-    var a = founder(system, "A");
-    var b = founder(system, "B");
+    var a = initialMember(system, "A");
+    var b = initialMember(system, "B");
     var c = scenario.grow("C", () -> new Shard("C", ALL));
     a.run(Shard::startOnce);
     b.run(Shard::startOnce);

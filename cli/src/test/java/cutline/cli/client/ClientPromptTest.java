@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientPromptTest {
 
-  /** An empty store, whose client must wait until all others have vouched for it. */
+  /** An empty store, whose client must wait until all others have verified it. */
   private static final class NewStore implements Store {
     @Override
     public boolean isAtRecordedLocation() {

@@ -106,15 +106,15 @@ class OnTheWireIT {
 
   @Test
   void twoBranchesShareOneConnection() {
-    // A starting branch's questions end with their answers. Any other answer accepts a connection.
-    List<Integer> questions =
+    // A starting branch's probes end with their answers. Any other answer accepts a connection.
+    List<Integer> probes =
         where(each -> each.frame().getHello().getQuestion()).stream()
             .map(Seen::connection)
             .toList();
-    assertThat(where(each -> questions.contains(each.connection())))
+    assertThat(where(each -> probes.contains(each.connection())))
         .allMatch(each -> each.frame().hasHello() || each.frame().hasRefusal());
     assertThat(where(each -> !each.isToBranch() && each.frame().hasHello()))
-        .filteredOn(each -> !questions.contains(each.connection()))
+        .filteredOn(each -> !probes.contains(each.connection()))
         .extracting(each -> Set.of(each.branch(), each.frame().getHello().getTo()))
         .containsExactlyInAnyOrder(Set.of("A", "B"), Set.of("A", "C"), Set.of("B", "C"));
     assertThat(where(each -> each.frame().hasEntry()).stream().map(Seen::connection).distinct())

@@ -133,7 +133,7 @@ public final class Machines implements AutoCloseable {
     return on("three", line).awaitErr(".* ready to accept connections");
   }
 
-  /** Starts a standby server beside {@link #startPostgres}, on port 5433. */
+  /** Starts a replica beside {@link #startPostgres}, on port 5433. */
   public Program startReplica() throws IOException {
     String line =
         """

@@ -125,7 +125,7 @@ final class AddressRace {
     try {
       var unused = network.executor().schedule(locked, delay.toMillis(), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      // The network is closed, so all attempts fail at once.
+      // The network has been closed. All attempts then fail at once, so none needs a timer.
     }
   }
 

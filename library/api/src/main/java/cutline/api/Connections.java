@@ -30,8 +30,8 @@ final class Connections {
   }
 
   /**
-   * A node that hangs, or waits for its database, loses its connections, although its thread can't
-   * notice that yet.
+   * Returns whether the node hangs, or waits for its database. Such a node loses its connections,
+   * but its thread is blocked, and can't report that yet.
    */
   static boolean isCutOff(Store store, Watchdog watchdog) {
     return (store.isRemote() && store.waitReason() != null) || watchdog.isHung();

@@ -66,7 +66,7 @@ final class Dependencies {
       Class.forName(className);
       return true;
     } catch (ClassNotFoundException | LinkageError e) {
-      return false;
+      return false; // This is how a missing or unsuitable version shows. The caller reports it.
     }
   }
 }

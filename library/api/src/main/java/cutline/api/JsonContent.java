@@ -69,7 +69,7 @@ final class JsonContent {
     try {
       return text.endsWith("]") ? ZonedDateTime.parse(text) : text;
     } catch (DateTimeParseException e) {
-      return text;
+      return text; // It is ordinary text that happens to end with a bracket.
     }
   }
 }

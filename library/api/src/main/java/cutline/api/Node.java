@@ -49,9 +49,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All methods are thread-safe, but the application itself must not call them.
  *
- * <p>After a start, the node confirms nothing until its peers have vouched for its store; see
- * {@link NodeBuilder#start}. A request waits up to 10 seconds for that, in addition to any timeout
- * of its own, and is then refused with {@link Reason#PEER_OFFLINE}.
+ * <p>After a start, the node confirms nothing until its peers have verified its store; see {@link
+ * NodeBuilder#start}. A request waits up to 10 seconds for that, in addition to any timeout of its
+ * own, and is then refused with {@link Reason#PEER_OFFLINE}.
  *
  * <p>At most 131,072 requests can be pending. Further ones are refused with {@link Reason#BUSY}.
  *
@@ -127,7 +127,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * <p>Calls are linearizable, even those that only read. A call completes, with its result or its
    * own exception, only if this process still owned the node's state after the call began. With a
    * {@linkplain NodeBuilder#store(javax.sql.DataSource) database}, that costs a write to it, and
-   * across a failover, it needs a synchronous standby server.
+   * across a failover, it needs a synchronous replica.
    *
    * @param action may change the application and send messages, but must not block
    * @return a future with the action's result, which completes once all effects of the action are
@@ -174,7 +174,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    */
   public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
     return requests.query(
-        Need.CURRENT_STATE, () -> snapshots.snapshot(timeout).thenApply(this::noteSnapshot));
+        Need.CURRENT_STATE, () -> snapshots.snapshot(timeout).thenApply(this::recordSnapshotTime));
   }
 
   /**
@@ -187,10 +187,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    */
   public CompletableFuture<String> checkpoint(Duration timeout) {
     return requests.query(
-        Need.CURRENT_STATE, () -> snapshots.checkpoint(timeout).thenApply(this::noteSnapshot));
+        Need.CURRENT_STATE,
+        () -> snapshots.checkpoint(timeout).thenApply(this::recordSnapshotTime));
   }
 
-  private <T> T noteSnapshot(T result) {
+  private <T> T recordSnapshotTime(T result) {
     gauges.lastSnapshot = System.nanoTime();
     return result;
   }
@@ -281,9 +282,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   /**
    * Returns whether this node can commit calls, without waiting. It can't once it has stopped,
-   * while it {@linkplain NodeBuilder#hangTimeout hangs} or waits for its store, if its state is
-   * outdated, or until its peers have {@linkplain NodeBuilder#start vouched} for its store. A
-   * restore doesn't count as down. If the database goes silent, the node notices within 13 seconds.
+   * while it {@linkplain NodeBuilder#hangTimeout hangs} or waits for its store, if its store is
+   * stale, or until its peers have {@linkplain NodeBuilder#start verified} its store. A restore
+   * doesn't count as down. If the database stops answering, the node notices within 13 seconds.
    *
    * <p>Use this as a readiness check, not for liveness: restarting the process doesn't end an
    * outage of its database.

@@ -29,16 +29,13 @@ import org.jspecify.annotations.Nullable;
 /** Configures and starts a node. Call {@link Cutline#node} to get a builder. */
 public final class NodeBuilder<S, M, A extends Application<S, M>> {
 
-  private static final String DATABASE = "its database";
-
   private final String name;
   private final A application;
   private final Map<String, List<InetSocketAddress>> peers = new TreeMap<>();
   private String system = "cutline";
   private int port = -1;
   private @Nullable String host;
-  private @Nullable StoreOpener opener;
-  private String storeName = "";
+  private @Nullable StoreChoice storeChoice;
   private boolean isStandby;
   private boolean isInsecure;
   private Duration hangTimeout = Duration.ofSeconds(30);
@@ -49,6 +46,9 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   private interface StoreOpener {
     Store open(Consumer<String> report, NettyNetwork network) throws Store.StoreException;
   }
+
+  /** The store that the user has chosen. Error messages refer to it by its description. */
+  private record StoreChoice(String description, boolean isDatabase, StoreOpener opener) {}
 
   NodeBuilder(String name, A application) {
     this.name = name;
@@ -114,8 +114,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    */
   public NodeBuilder<S, M, A> store(Path directory) {
     Dependencies.requireRocksDb();
-    storeName = directory.toString();
-    opener = (report, network) -> new WaitingStore(directory, report);
+    StoreOpener opener = (report, network) -> new WaitingStore(directory, report);
+    storeChoice = new StoreChoice(directory.toString(), /* isDatabase= */ false, opener);
     return this;
   }
 
@@ -154,10 +154,9 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
 
   private NodeBuilder<S, M, A> store(DataSource database, Schema schema) {
     Objects.requireNonNull(database);
-    storeName = DATABASE;
-    // A node that waits may be replaced meanwhile, and its connections would keep its successor
-    // out.
-    opener =
+    // While a node waits for its database, a standby may replace it. So it disconnects from its
+    // peers, or its old connections would keep the new owner from connecting to them.
+    StoreOpener opener =
         (report, network) ->
             new PostgresStore(
                 database,
@@ -166,6 +165,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
                 isStandby ? this::reportStandBy : null,
                 report,
                 network::disconnectAll);
+    storeChoice = new StoreChoice("its database", /* isDatabase= */ true, opener);
     return this;
   }
 
@@ -177,9 +177,9 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * Makes {@link #start} wait until no other process owns this node, and then take over. Start
    * several processes with the same settings, except for {@code listen}, and list all their
    * addresses in everyone's {@link #peers}. The first becomes the owner. Another takes over once
-   * the owner is closed, has stopped, {@linkplain #hangTimeout hangs}, has been silent for five
-   * seconds, or has lost its session with the {@linkplain #store(DataSource) database}, which this
-   * setting requires. A waiting process neither listens nor reads the state.
+   * the owner is closed, has stopped, {@linkplain #hangTimeout hangs}, has sent no heartbeat for
+   * five seconds, or has lost its session with the {@linkplain #store(DataSource) database}, which
+   * this setting requires. A waiting process neither listens nor reads the state.
    */
   public NodeBuilder<S, M, A> standby() {
     isStandby = true;
@@ -209,8 +209,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * All of it is lost when the node stops, so the node can't rejoin the others.
    */
   public NodeBuilder<S, M, A> inMemory() {
-    storeName = "its memory";
-    opener = (report, network) -> new MemoryStore();
+    StoreOpener opener = (report, network) -> new MemoryStore();
+    storeChoice = new StoreChoice("its memory", /* isDatabase= */ false, opener);
     return this;
   }
 
@@ -268,11 +268,15 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   /**
    * Starts the node, or resumes it if it has run before.
    *
-   * <p>This method doesn't wait for the peers, but the node confirms nothing until they have
-   * vouched for its store: no call, no read and no timer. A store that is still in its place skips
-   * the peers that it can't reach, and so does {@link #inMemory}. A new, copied, reloaded or
-   * promoted store must meet every peer once. If a peer knows that the store isn't the newest, all
-   * requests are refused with {@link RefusedException.Reason#OUTDATED_STATE}.
+   * <p>This method doesn't wait for the peers, but the node first runs a <em>start-up check</em>. A
+   * node that started from an old copy of its store could repeat what it has already done, and only
+   * its peers can notice that. So it confirms no call, no read and no timer until they have
+   * verified its store.
+   *
+   * <p>If the store hasn't moved, or is {@linkplain #inMemory in memory}, the check skips peers
+   * that it can't reach. If the store is new, or was copied, reloaded or promoted, the check waits
+   * for every peer. If a peer reports that the store is stale, all requests are refused with {@link
+   * RefusedException.Reason#OUTDATED_STATE}.
    *
    * <p>Without {@link #tls}, nodes on the same machine accept each other only if they run as the
    * same user. They prove it with the secret in {@code ~/.cutline/key}, which this method creates
@@ -301,11 +305,11 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
                       ? "add its own address to the peers"
                       : "it has several addresses, so choose one with listen"));
     }
-    if (isStandby && !storeName.equals(DATABASE)) {
+    if (isStandby && (storeChoice == null || !storeChoice.isDatabase())) {
       throw new IllegalStateException(
           name + " needs a database for standby(): call store(dataSource)");
     }
-    if (opener == null) {
+    if (storeChoice == null) {
       throw new IllegalStateException(
           name
               + " needs a place for its state: call store(directory), or inMemory() if it may be lost");
@@ -316,10 +320,10 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       if (credentials == null) {
         network.requireSameUser(UserKey.ofThisUser());
       }
-      Store store = opener.open(line -> Node.LOG.log(Level.WARNING, line), network);
+      Store store = storeChoice.opener().open(line -> Node.LOG.log(Level.WARNING, line), network);
       var node =
           new NodeStart<>(system, name, application, chosen, peers, address, snapshot, hangTimeout)
-              .run(network, store, storeName);
+              .run(network, store, storeChoice.description());
       if (isStandby) {
         Node.LOG.log(Level.INFO, "{0} is now owned by this process", name);
       }
@@ -383,7 +387,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
     try {
       return InetAddress.getByName(host).isLoopbackAddress();
     } catch (UnknownHostException e) {
-      return false;
+      return false; // We can't tell, so the caller refuses the host as it would a remote one.
     }
   }
 }

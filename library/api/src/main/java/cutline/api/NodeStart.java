@@ -22,8 +22,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a node on a store that is already locked. It listens, loads, and claims the store last, so
- * that a start that fails deposes nobody.
+ * Starts a node on a store that is already locked. Claiming the store fences its previous owner, so
+ * the node listens and loads its state first. If one of those steps fails, the previous owner can
+ * continue.
  *
  * @param snapshot the saved snapshot that a new store starts from, if any
  */
@@ -81,9 +82,10 @@ record NodeStart<S, M, A extends Application<S, M>>(
   }
 
   /**
-   * Returns the node's addresses at which another process is running, if the store is new or has
-   * moved. The peers alone aren't enough: if all their standby nodes have the same wrong schema,
-   * those vouch for each other. A duplicate that has owned this same store soon stops by itself.
+   * Returns this node's addresses at which a duplicate process is running, if the store is new or
+   * has moved. The start-up check then probes these, too. Probing only the peers isn't enough: if
+   * the standbys of all nodes have the same wrong schema, they would verify each other's stores. A
+   * duplicate that has owned this same store soon stops by itself.
    */
   private List<InetSocketAddress> findDuplicates(Network network, Store store) {
     if (store.isAtRecordedLocation()) {

@@ -69,6 +69,7 @@ final class PeerAddresses implements Transport {
                   host -> InetSocketAddress.createUnresolved(host.getHostAddress(), name.getPort()))
               .toList();
     } catch (UnknownHostException e) {
+      // The name may not exist yet. Dialing it looks it up again, and reports the failure.
       return List.of(name);
     }
   }

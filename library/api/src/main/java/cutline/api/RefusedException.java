@@ -21,7 +21,7 @@ public final class RefusedException extends RuntimeException {
     STORE_UNAVAILABLE,
     /**
      * The request needs all nodes, but some aren't connected, or they haven't {@linkplain
-     * NodeBuilder#start vouched} for this node's store yet. The message names them. See {@link
+     * NodeBuilder#start verified} this node's store yet. The message names them. See {@link
      * Node#awaitPeers}.
      */
     PEER_OFFLINE,
@@ -31,7 +31,10 @@ public final class RefusedException extends RuntimeException {
     NOT_FOUND,
     /** The snapshot, restore or delivery started, but had to be abandoned. */
     FAILED,
-    /** This node was started from an empty or old store. Start it from the current one. */
+    /**
+     * This node's store is stale: it is empty, or an old copy. Start the node from its newest
+     * store.
+     */
     OUTDATED_STATE,
     /** This node has stopped, or is being closed. See {@link Node#ended}. */
     STOPPED

@@ -100,7 +100,7 @@ class GrowthInDatabaseIT {
   }
 
   @Test
-  void aStandbyWithTheNewPeersConfirmsCallsBeforeTheNewcomerRuns() throws Exception {
+  void aStandbyWithTheNewPeersConfirmsCallsBeforeTheJoiningNodeRuns() throws Exception {
     found();
     var standby = standBy(nodes.builder("B", "BCD"));
     nodes.node("D").checkpoint(TIMEOUT).join(); // A waiting standby has changed nothing.
@@ -143,7 +143,7 @@ class GrowthInDatabaseIT {
   }
 
   @Test
-  void aStartThatFailsDeposesNobody() throws Exception {
+  void aStartThatFailsFencesNobody() throws Exception {
     found();
     var standby = standBy(GrowthTest.unreadable(nodes.builder("B", "BCD")));
     // The owner may be quicker to take its lock again.

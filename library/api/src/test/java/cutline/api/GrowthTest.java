@@ -115,7 +115,7 @@ class GrowthTest {
   }
 
   @Test
-  void aFounderStillRefusesAnotherSnapshot() throws IOException {
+  void anInitialMemberStillRefusesAnotherSnapshot() throws IOException {
     foundFromASnapshot();
     Path later = data.resolve("later");
     nodes.node("B").snapshot(TIMEOUT).join().save(later);
@@ -136,10 +136,10 @@ class GrowthTest {
   }
 
   @Test
-  void aFounderThatHasForgottenStartFromIsNotTakenForANewcomer() throws IOException {
+  void anInitialMemberThatHasForgottenStartFromIsNotTakenForAJoiningNode() throws IOException {
     useStartFrom();
     nodes.start("B", "BD");
-    awaitLog("B cannot reach D.*"); // By now, B has stored its founders.
+    awaitLog("B cannot reach D.*"); // By now, B has stored its initial members.
     nodes.start("B", "BCD");
     nodes.settings = (_, _) -> {};
     nodes.start("DC", "BCD");

@@ -34,7 +34,7 @@ class PeerAddressesTest {
 
   private static final Duration NEVER = Duration.ofDays(1);
 
-  /** It never gives up on a silent process. */
+  /** This network never times out a process that doesn't answer. */
   @AutoClose
   private final Network network =
       new TcpNetwork(1, new ConnectionLimits(NEVER, NEVER, 16, 16, 1 << 20), null);
@@ -121,7 +121,7 @@ class PeerAddressesTest {
   }
 
   @Test
-  void questionsInBetweenKeepNoDialFromAnAddress() throws IOException {
+  void probesInBetweenKeepNoDialFromAnAddress() throws IOException {
     listen(0);
     assertThat(List.of(dial(), dial(true).join())).containsOnly(addresses.get(0));
     listen(1);

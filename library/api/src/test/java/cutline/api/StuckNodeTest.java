@@ -299,7 +299,7 @@ class StuckNodeTest {
 
   @Test
   @Tag("long")
-  void aHungNodeFallsSilentAndContinuesWhenItsCodeReturns() throws IOException {
+  void aHungNodeStopsItsHeartbeatAndContinuesWhenItsCodeReturns() throws IOException {
     hang();
     CompletableFuture<String> waiting = b.call((diary, _) -> diary.text);
     assertRefused(b.snapshot(Duration.ZERO), Reason.TIMED_OUT, "hangs");

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Another process takes over a node's state, or a standby takes over from its server. */
+/** Another process takes over a node's state, or a replica takes over from its server. */
 @Tag("long")
 @SuppressWarnings("NullAway.Init") // JUnit starts the server.
 class TakeoverIT {
@@ -90,12 +90,12 @@ class TakeoverIT {
     }
   }
 
-  private PostgresCluster addStandby() throws IOException {
+  private PostgresCluster addReplica() throws IOException {
     Prerequisite.require(PostgresCluster.isInstalled(), "postgresql");
-    PostgresCluster standby = primary.standby();
-    running.push(standby);
-    servers = new PostgresCluster[] {primary, standby};
-    return standby;
+    PostgresCluster replica = primary.standby();
+    running.push(replica);
+    servers = new PostgresCluster[] {primary, replica};
+    return replica;
   }
 
   private Node<Integer, Integer, Wallet> start(String name) throws IOException {
@@ -245,27 +245,28 @@ class TakeoverIT {
     a.awaitPeers(Nodes.TIMEOUT).join();
     primary.create("wrong");
     database = "wrong";
-    var stray = start(builder("B", other).peers(addresses).standby());
+    var misconfigured = start(builder("B", other).peers(addresses).standby());
 
     owner.close(); // A tries the other address next.
     a.run((wallet, context) -> wallet.pay("B", 30, context)).join();
     database = "bank";
     var successor = start("B");
-    eventually(() -> stray.isUp() || successor.call((wallet, _) -> wallet.dollars).join() == 130);
-    assertThat(stray.isUp()).isFalse();
+    eventually(
+        () -> misconfigured.isUp() || successor.call((wallet, _) -> wallet.dollars).join() == 130);
+    assertThat(misconfigured.isUp()).isFalse();
   }
 
   @Test
-  void aDeposedPrimaryConfirmsNoRead() throws Exception {
-    PostgresCluster standby = addStandby();
+  void aReplacedPrimaryConfirmsNoRead() throws Exception {
+    PostgresCluster replica = addReplica();
     primary.execute("ALTER SYSTEM SET synchronous_standby_names = '*'");
     sql(primary, "SELECT pg_reload_conf()");
     eventually(() -> sql(primary, "SELECT sync_state FROM pg_stat_replication").equals("sync"));
     var first = start(builder("A", Ports.free(), Map.of()));
     first.run((wallet, _) -> wallet.dollars = 1).join();
 
-    sql(standby, "SELECT pg_promote()");
-    servers = new PostgresCluster[] {standby};
+    sql(replica, "SELECT pg_promote()");
+    servers = new PostgresCluster[] {replica};
     start(builder("A", Ports.free(), Map.of())).run((wallet, _) -> wallet.dollars = 2).join();
     CompletableFuture<Integer> read = first.call((wallet, _) -> wallet.dollars);
     eventually(() ->
@@ -322,43 +323,43 @@ class TakeoverIT {
     return inFlight;
   }
 
-  /** Stops the standby once it has everything, so that it lacks all later commits. */
-  private void fallBehind(PostgresCluster standby) throws Exception {
+  /** Stops the replica once it has everything, so that it lacks all later commits. */
+  private void fallBehind(PostgresCluster replica) throws Exception {
     String position = sql(primary, "SELECT pg_current_wal_flush_lsn()");
     eventually(() ->
-        sql(standby, "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(position)).equals("t"));
-    standby.kill();
+        sql(replica, "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(position)).equals("t"));
+    replica.kill();
   }
 
-  private void failOver(PostgresCluster standby) throws Exception {
+  private void failOver(PostgresCluster replica) throws Exception {
     primary.kill();
-    standby.start();
-    sql(standby, "SELECT pg_promote()");
+    replica.start();
+    sql(replica, "SELECT pg_promote()");
   }
 
   @Test
   void afterAnAsynchronousFailoverAllNodesRestartFromAConsistentEarlierState() throws Exception {
-    PostgresCluster standby = addStandby();
+    PostgresCluster replica = addReplica();
     var a = startAloneAfterMeetingB();
     a.run((wallet, context) -> wallet.pay("B", 10, context)).join(); // In flight: B is down.
-    fallBehind(standby);
+    fallBehind(replica);
     var b = start("B");
     a.run((wallet, context) -> wallet.pay("B", 20, context)).join();
     eventually(() -> b.call((wallet, _) -> wallet.dollars).join() == 130);
 
-    failOver(standby);
+    failOver(replica);
     assertStops(a, "has lost confirmed commits");
     assertStops(b, "has lost confirmed commits");
     a.close();
     b.close();
-    var again = acceptLoss("A", standby);
-    acceptLoss("B", standby);
+    var again = acceptLoss("A", replica);
+    acceptLoss("B", replica);
     assertThat(again.snapshot(Nodes.TIMEOUT).join().states()).isEqualTo(Map.of("A", 90, "B", 110));
   }
 
   @Test
   void aMessageWhoseSendingAFailoverHasLostIsNeverCounted() throws Exception {
-    PostgresCluster standby = addStandby();
+    PostgresCluster replica = addReplica();
     var a = start("A");
     var b = start("B");
     b.awaitPeers(Nodes.TIMEOUT).join();
@@ -372,11 +373,11 @@ class TakeoverIT {
                   mayCommit.join();
                 })
         .join();
-    fallBehind(standby);
+    fallBehind(replica);
     a.run((wallet, context) -> wallet.pay("B", 10, context)).join();
     hasArrived.join();
 
-    failOver(standby);
+    failOver(replica);
     assertStops(a, "has lost confirmed commits");
     mayCommit.complete(true);
     eventually(() -> b.call((wallet, _) -> wallet.dollars).join() == 110);
@@ -385,7 +386,7 @@ class TakeoverIT {
 
     // A has $100 again, so a complete snapshot would count $210.
     var receiver = start("B");
-    var sender = acceptLoss("A", standby);
+    var sender = acceptLoss("A", replica);
     eventually(() -> {
       CutlineTest.assertRefused(
           sender.run((_, _) -> {}), Reason.OUTDATED_STATE, "its latest state");

@@ -13,7 +13,11 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a member's statements on one session at a time, and outlasts the outages between them. */
+/**
+ * Runs a member's statements on one session at a time. If the server becomes unavailable, this
+ * class waits, opens a new session if necessary, and repeats the statements. So to its callers, an
+ * outage is only a slow call.
+ */
 final class Database {
 
   static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
@@ -22,12 +26,14 @@ final class Database {
   /** Long enough for the driver to give up on several hosts. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(1);
 
-  /** What must happen on a new session before the statements are repeated. */
+  /**
+   * Runs on each new session before the statements are repeated, for example to take the lock back.
+   */
   interface Recovery {
     void run(Session session) throws SQLException, StoreException;
   }
 
-  /** Statements that can be repeated. */
+  /** Statements that are safe to repeat, even if an earlier attempt has taken effect. */
   interface Work<T> {
     T run(Session session) throws SQLException;
   }
@@ -40,20 +46,25 @@ final class Database {
   private final ServerWarnings warnings;
   private final CountDownLatch givenUp = new CountDownLatch(1);
 
-  /** {@code null} after an error that has cost the session. */
+  /** The open session; {@code null} before the first connection, and after a disconnect. */
   private volatile @Nullable Session session;
 
-  /** How long to wait for the current statement. A huge batch may just need more time. */
+  /**
+   * How long to wait for the current statement. It grows after each timeout, because a huge batch
+   * may just need more time, and would otherwise never be committed.
+   */
   private Duration timeout = ANSWER_TIMEOUT;
 
   /** Why no more statements can run; {@code null} while they can. */
   private @Nullable String endReason;
 
+  /** The latest error of the current outage, as a sentence; {@code null} if there is no outage. */
   private volatile @Nullable String waitReason;
 
   /**
-   * For each error that the current outage has logged, whether it was transient. So a rejected
-   * password is logged even after a lost connection, but no outage takes more than three lines.
+   * The kinds of errors that have been logged during the current outage: {@code true} stands for
+   * transient ones, and {@code false} for all others. Each kind is logged once. So retries don't
+   * flood the log, but a rejected password still appears after a lost connection.
    */
   private final Set<Boolean> logged = new HashSet<>();
 
@@ -68,8 +79,8 @@ final class Database {
   }
 
   /**
-   * Returns a session that isn't configured yet. Refuses a standby server before reading from it,
-   * because its lag would look like lost commits.
+   * Opens a session, but doesn't configure it. Refuses a replica before reading from it, because
+   * its lag would look like lost commits.
    */
   synchronized Session connect() throws SQLException {
     Session made = new Session(this::hasGivenUp, warnings);
@@ -87,8 +98,11 @@ final class Database {
   }
 
   /**
-   * Repeats the work until it succeeds, or never can. It keeps the session if possible, because
-   * ending that would hand the lock to a standby node.
+   * Repeats the work until it succeeds. An error that waiting can't fix ends this call and all
+   * later ones.
+   *
+   * <p>After a transient error, the session is kept if it still works. Closing it would release the
+   * member's lock, and a standby could then replace a healthy process.
    */
   synchronized <T> T run(Work<T> work, Recovery recovery) throws StoreException {
     if (endReason != null) {
@@ -116,12 +130,14 @@ final class Database {
           }
           return result;
         } catch (SQLException e) {
-          // After a failed check, the recovery finds out the reason.
+          // A failed owner check doesn't say why it failed. So we treat it like a lost session:
+          // the recovery then reads the member's row, and throws an exception with the reason.
           if (!SqlErrors.isTransient(e) && !Statements.CHECK_FAILED.equals(e.getSQLState())) {
             throw new StoreException(SqlErrors.withRemedy(e), e);
           }
           Session failed = session;
-          if (failed != null && !(SqlErrors.sparesSession(e) && failed.rollBack(ANSWER_TIMEOUT))) {
+          if (failed != null
+              && !(SqlErrors.keepsSessionUsable(e) && failed.rollBack(ANSWER_TIMEOUT))) {
             disconnect();
           }
           pauseAfter(e);
@@ -136,7 +152,10 @@ final class Database {
     }
   }
 
-  /** Connecting has worked before, so even a rejected password may be accepted again. */
+  /**
+   * Tries to connect until it succeeds. These settings have worked before, so every error counts as
+   * an outage: even a rejected password may be accepted again.
+   */
   private Session reconnect() throws StoreException {
     while (true) {
       try {
@@ -150,6 +169,10 @@ final class Database {
     }
   }
 
+  /**
+   * Reports an outage, and sleeps until the next attempt. A failed owner check is no outage, and
+   * neither is an error that we have caused by closing the store or interrupting the thread.
+   */
   private void pauseAfter(SQLException e) throws StoreException {
     if (!Statements.CHECK_FAILED.equals(e.getSQLState())
         && !hasGivenUp()
@@ -206,6 +229,7 @@ final class Database {
     }
   }
 
+  /** Closes the session, and makes all later statements fail with this reason. */
   synchronized void end(String reason) {
     endReason = reason;
     disconnect();

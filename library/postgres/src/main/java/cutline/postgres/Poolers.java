@@ -13,7 +13,7 @@ import javax.sql.DataSource;
  */
 final class Poolers {
 
-  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration SECOND_SESSION_TIMEOUT = Duration.ofSeconds(1);
 
   /** Returns the server's process, and whether a store has configured its session. */
   private static final Sql READ_SESSION =
@@ -21,7 +21,10 @@ final class Poolers {
 
   private Poolers() {}
 
-  /** Call this before changing the session, so that other clients never get the changes. */
+  /**
+   * Fails if the session is shared with other clients. Call this before you configure the session,
+   * or those clients would get our settings.
+   */
   static void requireOwnSession(Session session, DataSource source) throws SQLException {
     Object[] row = session.execute(READ_SESSION, ANSWER_TIMEOUT).getFirst();
     int pid = (Integer) row[0];
@@ -30,15 +33,20 @@ final class Poolers {
     }
   }
 
-  /** A transaction pooler lends our idle session to a second client, or gives us another one. */
+  /**
+   * Opens a second connection to find out what kind of pooler this is. A transaction pooler either
+   * lends our idle session to that connection, or moves us to another session. A session pooler
+   * does neither.
+   */
   private static boolean isShared(Session session, int pid, DataSource source) throws SQLException {
     try (Session second = new Session(() -> false, new ServerWarnings(line -> {}))) {
-      second.connect(source, PROBE_TIMEOUT);
-      if (pid(second, PROBE_TIMEOUT) == pid) {
+      second.connect(source, SECOND_SESSION_TIMEOUT);
+      if (pid(second, SECOND_SESSION_TIMEOUT) == pid) {
         return true;
       }
     } catch (SQLException e) {
-      // A session pooler may have no second session to lend.
+      // A session pooler may have no second session to lend, so this failure proves nothing.
+      // If the server itself is gone, the next statement reports that.
     }
     return pid(session, ANSWER_TIMEOUT) != pid;
   }

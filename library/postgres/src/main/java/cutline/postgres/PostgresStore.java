@@ -21,17 +21,18 @@ import org.jspecify.annotations.Nullable;
  * A member's state in PostgreSQL. Only the first connection must succeed. Afterwards, commits and
  * scans wait while the server is unavailable.
  *
- * <p>Each member has a row with its owner, which is a random number for each start, and the number
- * of its last commit. Every commit, every page of a scan and {@link #checkOwner} checks that this
- * row is as this process last saw it. This one rule stops a process that has been replaced, makes
- * it safe to repeat a commit, and notices a database that has lost commits.
+ * <p>Each member has a row, its <em>head</em>, with its owner and the number of its last commit.
+ * The owner is a fencing token: a random number that each process draws when it opens the store.
+ * Every commit, every page of a scan and {@link #checkOwner} checks that the head is as this
+ * process last saw it. This one rule fences a process that has been replaced, makes it safe to
+ * repeat a commit, and detects a database that has lost commits.
  *
  * <p>A process <em>claims</em> the state with its first commit, which makes it the owner. Until
- * then, it only reads, so it can fail without harming the previous owner. And by the same rule, its
- * claim fails if anybody has committed since it began to read.
+ * then, it only reads, so it can fail without fencing the previous owner. By the same rule, its
+ * claim fails if another process has committed since it started to read.
  *
- * <p>A {@link MemberLock} decides which process may try. Safety doesn't depend on it, because a
- * session can break at any time, and then loses the lock.
+ * <p>A {@link MemberLock} decides which process may try. Safety doesn't depend on that lock,
+ * because a session can break at any time, and then loses it.
  */
 public final class PostgresStore implements Store {
 
@@ -41,16 +42,19 @@ public final class PostgresStore implements Store {
   private final Statements statements;
   private final MemberLock lock;
 
-  /** What this process found at its start. */
-  private final Place place;
+  /** The actual and the recorded location, as they were when this process opened the store. */
+  private final LocationFingerprint location;
 
   /** The member's row, as the server has last confirmed it. */
   private Head head;
 
-  /** What the place's record says about the store. */
-  private boolean isPlaced;
+  /**
+   * Whether the store is verified at this location. Each rewrite of the recorded location includes
+   * this, so a store that has moved still counts as moved after a restart.
+   */
+  private boolean isLocationVerified;
 
-  /** What the place's record says about the server. */
+  /** Whether commits wait for a synchronous replica, according to the recorded location. */
   private boolean isSynchronous;
 
   /**
@@ -88,9 +92,11 @@ public final class PostgresStore implements Store {
         lock.takeOrFail(first);
       }
       head = Head.of(database.execute(statements.register(), this::takeLockBack).getFirst());
-      place = Place.of(database.execute(statements.readPlace(), this::recover).getFirst());
-      place.requireNoLoss(statements);
-      isPlaced = place.isAtRecordedLocation();
+      location =
+          LocationFingerprint.of(
+              database.execute(statements.readLocation(), this::recover).getFirst());
+      location.requireNoLoss(statements);
+      isLocationVerified = location.isAtRecordedLocation();
     } catch (SQLException e) {
       close();
       throw new StoreException(SqlErrors.withRemedy(e), e);
@@ -120,14 +126,17 @@ public final class PostgresStore implements Store {
     first.execute(statements.checkPrivileges(), ANSWER_TIMEOUT);
   }
 
+  /** Recovers from an outage that happens before this process has read the head. */
   private void takeLockBack(Session session) throws SQLException, StoreException {
     while (!lock.takeBack(session)) {
-      // Until this process has read the member's row, it doesn't matter who has changed that.
+      // This process has read nothing yet, so it doesn't matter if another one commits meanwhile.
     }
   }
 
   /**
-   * Reads the row first, because a process that has replaced this one would never free the lock.
+   * Recovers from an outage: checks the head, and takes the lock back. The head comes before each
+   * attempt, because a process that has replaced this one keeps the lock, and we would wait
+   * forever.
    */
   private void recover(Session session) throws SQLException, StoreException {
     Head stored;
@@ -135,20 +144,26 @@ public final class PostgresStore implements Store {
       stored = requireOwnHead(session);
     } while (!lock.takeBack(session));
     if (isOwner()) {
-      // Only an owner knows that a failover has lost nothing, so it records the new server.
+      // This may be a promoted replica. We have just seen that it has all our commits, which a
+      // later process couldn't tell, so we record the new location now.
       isSynchronous =
           isSynchronous(
-              session.execute(statements.recordLocation(stored, isPlaced), ANSWER_TIMEOUT));
+              session.execute(
+                  statements.recordLocation(stored, isLocationVerified), ANSWER_TIMEOUT));
     }
   }
 
+  /**
+   * Returns the stored head, or fails if commits were lost or another process has committed. The
+   * head may be one commit ahead of ours, if that commit succeeded but its answer was lost.
+   */
   private Head requireOwnHead(Session session) throws SQLException, StoreException {
     List<Object[]> found = session.execute(statements.readHead(), ANSWER_TIMEOUT);
     Head stored = found.isEmpty() ? new Head(0, 0) : Head.of(found.getFirst());
     if (found.isEmpty() || stored.commits() < head.commits()) {
       session.execute(statements.recordLoss(), ANSWER_TIMEOUT);
       throw new StoreException(
-          "the database has lost confirmed commits (it has %,d of %,d), as after a failover to an asynchronous standby server; return to the server that has them all, or see docs/use/failover.md#after-a-failover-has-lost-commits"
+          "the database has lost confirmed commits (it has %,d of %,d), as after a failover to an asynchronous replica; return to the server that has them all, or see docs/use/failover.md#after-a-failover-has-lost-commits"
               .formatted(stored.commits(), head.commits()));
     }
     if (!stored.equals(head) && !stored.equals(statements.after(head))) {
@@ -168,17 +183,17 @@ public final class PostgresStore implements Store {
   @Override
   public synchronized void commit(Batch batch) throws StoreException {
     if (!isOwner()) {
-      isSynchronous = write(statements.claim(head, batch, isPlaced));
+      isSynchronous = write(statements.claim(head, batch, isLocationVerified));
       head = statements.after(head);
-      place.decision().ifPresent(report);
+      location.decision().ifPresent(report);
     } else if (!batch.isEmpty()) {
       boolean isSynchronousNow = write(statements.commit(head, batch));
       head = statements.after(head);
-      keepRecordCurrent(isSynchronousNow);
+      recordReplicationChange(isSynchronousNow);
     }
   }
 
-  /** Returns whether the write has waited for a standby server. */
+  /** Runs a write, and returns whether it has waited for a synchronous replica. */
   private boolean write(Sql sql) throws StoreException {
     return isSynchronous(database.execute(sql, this::recover));
   }
@@ -187,38 +202,42 @@ public final class PostgresStore implements Store {
     return (Boolean) answer.getFirst()[0];
   }
 
-  /** A server can gain or lose its synchronous standby without ending any session. */
-  private void keepRecordCurrent(boolean isSynchronousNow) throws StoreException {
+  /**
+   * Rewrites the recorded location if synchronous replication has been turned on or off, which can
+   * happen without ending any session. After a failover, that record tells the next process whether
+   * commits may have been lost.
+   */
+  private void recordReplicationChange(boolean isSynchronousNow) throws StoreException {
     if (isSynchronousNow != isSynchronous) {
-      isSynchronous = write(statements.recordLocation(head, isPlaced));
+      isSynchronous = write(statements.recordLocation(head, isLocationVerified));
     }
   }
 
   @Override
   public boolean isAtRecordedLocation() {
-    return place.isAtRecordedLocation();
+    return location.isAtRecordedLocation();
   }
 
   @Override
   public synchronized void recordLocation() throws StoreException {
     commit(new Batch()); // Claims the state, if this process hasn't done so yet.
-    isPlaced = true;
+    isLocationVerified = true;
     isSynchronous = write(statements.recordLocation(head, true));
   }
 
   @Override
   public boolean hasAcceptedLoss() {
-    return place.isLossAccepted();
+    return location.isLossAccepted();
   }
 
   @Override
   public String howToAcceptLoss() {
-    return "run " + statements.appendByHand(place.acceptLoss());
+    return "run " + statements.appendByHand(location.acceptLossWord());
   }
 
   @Override
   public String howToTrust() {
-    return "run " + statements.appendByHand(place.trust());
+    return "run " + statements.appendByHand(location.trustWord());
   }
 
   @Override
@@ -230,7 +249,7 @@ public final class PostgresStore implements Store {
   @Override
   public synchronized void checkOwner() throws StoreException {
     if (isOwner()) {
-      keepRecordCurrent(write(statements.checkOwner(head)));
+      recordReplicationChange(write(statements.checkOwner(head)));
     } else {
       commit(new Batch());
     }

@@ -17,11 +17,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Schema {
 
-  /** The first session's current schema, unless there is a sign that it is the wrong one. */
+  /**
+   * The first session's current schema. It is refused if the URL names another one, or if it is
+   * only a default and the member has a state in another schema.
+   */
   public static final Schema OF_SESSION = new Schema(null);
 
   private static final Pattern IN_URL = Pattern.compile(".*[?&]currentSchema=([^&]+).*");
 
+  /** Returns the current schema, and whether the client has chosen it, rather than a default. */
   private static final Sql READ_CURRENT =
       Sql.of(
           "SELECT current_schema, source IN ('client', 'session') FROM pg_settings WHERE name = 'search_path'");
@@ -36,7 +40,9 @@ public final class Schema {
           ORDER BY nspname <> current_schema, nspname\
           """);
 
-  /** {@code null} for the session's. */
+  /**
+   * The search path whose first usable schema has the tables; {@code null} to use the session's.
+   */
   private final @Nullable String searchPath;
 
   private Schema(@Nullable String searchPath) {
@@ -53,7 +59,10 @@ public final class Schema {
     return new Schema(searchPath);
   }
 
-  /** Returns the schema's name. Only reads, so that a wrong schema gets no tables. */
+  /**
+   * Returns the schema's name. This method only reads, so that no tables are created in a wrong
+   * schema.
+   */
   String find(Session session, String member) throws SQLException, StoreException {
     if (searchPath != null) {
       return first(session, searchPath);
@@ -92,6 +101,10 @@ public final class Schema {
         schema + " doesn't exist, or this role may not use it", SqlErrors.NO_SCHEMA);
   }
 
+  /**
+   * Fails if the member has no commits in the current schema, but has some in another. A pool has
+   * then probably lost the schema setting, and the member would start with an empty state.
+   */
   private static void requireNotElsewhere(Session session, String current, String member)
       throws SQLException, StoreException {
     for (Object[] row : session.execute(READ_USED, ANSWER_TIMEOUT)) {

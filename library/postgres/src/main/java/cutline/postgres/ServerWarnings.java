@@ -9,16 +9,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges a server's warnings. If its wait for the standby server is canceled, a commit succeeds
- * with only a warning, and must be repeated. Any other warning is only logged.
+ * Handles the server's warnings. If a commit's wait for the synchronous replica is canceled,
+ * PostgreSQL reports success with only a warning, although a failover could still lose the commit.
+ * So that warning becomes a transient error, and the commit is repeated. Any other warning is only
+ * logged.
  */
 final class ServerWarnings {
 
+  /** The server's routine that waits for the synchronous replica. */
   private static final String REPLICATION = "SyncRepWaitForLSN";
 
   private final Consumer<String> report;
 
-  /** The routines whose warnings have been logged. A warning may come with every commit. */
+  /**
+   * The routines whose warnings have been logged. Each is logged only once, because it may warn at
+   * every commit.
+   */
   private final Set<String> logged = new HashSet<>();
 
   ServerWarnings(Consumer<String> report) {
@@ -36,7 +42,10 @@ final class ServerWarnings {
     }
   }
 
-  /** The text depends on the server's language, but the name of its routine doesn't. */
+  /**
+   * Returns the name of the server's routine that raised the warning. Unlike the text, that name
+   * doesn't depend on the server's language.
+   */
   private static String routine(SQLWarning warning) {
     try {
       Object details = warning.getClass().getMethod("getServerErrorMessage").invoke(warning);
@@ -44,7 +53,8 @@ final class ServerWarnings {
           ? name
           : REPLICATION;
     } catch (ReflectiveOperationException e) {
-      return REPLICATION; // With another driver, assume the worst.
+      // Another driver doesn't tell us the routine. Assume the worst, so the commit is repeated.
+      return REPLICATION;
     }
   }
 }

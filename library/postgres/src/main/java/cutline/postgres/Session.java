@@ -25,18 +25,24 @@ import javax.sql.DataSource;
 
 /**
  * One connection to a server. The driver runs on a thread of its own, because nothing reliably ends
- * a call that is connecting or writing to a silent server. The caller just stops waiting for it.
+ * a call that is connecting or writing to an unresponsive server. The caller just stops waiting for
+ * it.
  */
 final class Session implements AutoCloseable {
 
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("postgresql").daemon().factory());
   private final CompletableFuture<Connection> connection = new CompletableFuture<>();
-  private final AtomicBoolean isPulsing = new AtomicBoolean();
+  private final AtomicBoolean isHeartbeatDue = new AtomicBoolean();
   private final BooleanSupplier givesUp;
   private final ServerWarnings warnings;
 
-  /** While the caller waits, {@code givesUp} is asked once a second. */
+  /**
+   * Creates a session that isn't connected yet.
+   *
+   * @param givesUp is asked once a second during each wait, and ends the wait by returning {@code
+   *     true}
+   */
   Session(BooleanSupplier givesUp, ServerWarnings warnings) {
     this.givesUp = givesUp;
     this.warnings = warnings;
@@ -54,7 +60,10 @@ final class Session implements AutoCloseable {
         });
   }
 
-  /** Some pools give no SQLSTATE if they have no connection to lend. */
+  /**
+   * Gets a connection. Some pools fail without a SQLSTATE if they have none to lend, so such an
+   * error counts as transient.
+   */
   private static Connection borrow(DataSource source) throws SQLException {
     try {
       return source.getConnection();
@@ -67,7 +76,10 @@ final class Session implements AutoCloseable {
     return String.valueOf(connection.join().getMetaData().getURL());
   }
 
-  /** At the login, a server announces its process id, but a pooler has to make one up. */
+  /**
+   * Returns whether there is a pooler between us and the server process {@code pid}. At login, a
+   * server announces its real process id, but a pooler has to make one up.
+   */
   boolean isBehindPooler(int pid) {
     try {
       Class<?> driver = Class.forName("org.postgresql.PGConnection");
@@ -76,7 +88,9 @@ final class Session implements AutoCloseable {
           .invoke(connection.join().unwrap(driver))
           .equals(pid);
     } catch (ReflectiveOperationException | SQLException e) {
-      return false; // Another driver, or a pool that hides it.
+      // With another driver, or a pool that hides the driver, we can't tell. That is safe,
+      // because every lock and write also checks that it runs in our own session.
+      return false;
     }
   }
 
@@ -88,8 +102,10 @@ final class Session implements AutoCloseable {
           try (PreparedStatement statement = connection.join().prepareStatement(sql.text())) {
             for (int i = 0; i < sql.parameters().size(); i++) {
               statement.setObject(i + 1, sql.parameters().get(i));
-              if (isPulsing.get()) {
-                sendPulse(); // Encoding a huge commit can take seconds, on this same thread.
+              if (isHeartbeatDue.get()) {
+                // Encoding a huge commit can keep this thread busy for seconds. If the heartbeat
+                // waited in the queue for that long, a standby would replace this process.
+                sendHeartbeat();
               }
             }
             boolean hasRows = statement.execute();
@@ -116,28 +132,32 @@ final class Session implements AutoCloseable {
             }
           });
     } catch (SQLException e) {
+      // The session is broken. The caller handles the original error, and opens a new session.
       return false;
     }
   }
 
-  /** Sends an empty query in the background, unless the last one is still waiting. */
+  /**
+   * Shows standbys that this process is alive, by sending an empty query in the background. Does
+   * nothing if the previous heartbeat is still pending.
+   */
   void heartbeat() {
-    if (connection.isDone() && isPulsing.compareAndSet(false, true)) {
+    if (connection.isDone() && isHeartbeatDue.compareAndSet(false, true)) {
       try {
-        thread.execute(this::sendPulse);
+        thread.execute(this::sendHeartbeat);
       } catch (RejectedExecutionException e) {
-        // The session has been closed.
+        // The session has been closed, so it needs no heartbeat.
       }
     }
   }
 
-  private void sendPulse() {
+  private void sendHeartbeat() {
     try {
       var unused = connection.join().isValid(0);
     } catch (SQLException e) {
-      // The next statement fails, too.
+      // If the connection is broken, the next statement fails, too, and reports the outage.
     } finally {
-      isPulsing.set(false);
+      isHeartbeatDue.set(false);
     }
   }
 
@@ -154,6 +174,10 @@ final class Session implements AutoCloseable {
     return rows;
   }
 
+  /**
+   * Runs work on the driver's thread, and waits for it. After a timeout, the work may still be
+   * running.
+   */
   private <T> T await(Duration timeout, Callable<T> work) throws SQLException {
     Future<T> result = thread.submit(work);
     for (long seconds = 1; ; seconds++) {
@@ -162,7 +186,7 @@ final class Session implements AutoCloseable {
       } catch (TimeoutException e) {
         if (seconds >= timeout.toSeconds() || givesUp.getAsBoolean()) {
           throw new SQLTimeoutException(
-              "the server or its synchronous standby hasn't answered for %d s".formatted(seconds));
+              "the server or its synchronous replica hasn't answered for %d s".formatted(seconds));
         }
       } catch (ExecutionException e) {
         throw e.getCause() instanceof SQLException failure
@@ -183,12 +207,15 @@ final class Session implements AutoCloseable {
     thread.shutdownNow();
   }
 
-  /** A pool would keep a connection that is only closed, along with its lock and its settings. */
+  /**
+   * Ends the physical connection. If we only closed it, a pool would keep it open, along with our
+   * lock and our settings.
+   */
   private static void end(Connection connection) {
     try (connection) {
       connection.abort(Runnable::run);
     } catch (SQLException e) {
-      // A pool may complain that the connection has ended.
+      // A pool may complain when we close a connection that we have just aborted.
     }
   }
 }

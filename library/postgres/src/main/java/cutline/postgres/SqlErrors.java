@@ -14,7 +14,10 @@ final class SqlErrors {
   static final String NO_SCHEMA = "3F000";
   static final String LOCKED = "55P03";
 
-  /** The state of a missing prepared statement, which is another sign of a shared session. */
+  /**
+   * The SQLSTATE for a session that is shared with other clients. The server uses it for a missing
+   * prepared statement, which is a symptom of that, and {@link Poolers} uses it, too.
+   */
   static final String SHARED_SESSION = "26000";
 
   private static final String DUPLICATE_STATEMENT = "42P05";
@@ -30,10 +33,11 @@ final class SqlErrors {
   }
 
   /**
-   * Returns whether a transient error says nothing against its session. A read-only server may no
-   * longer be the primary, and a silent one may be gone.
+   * Returns whether the session is worth keeping after this error. After a timeout, the server may
+   * be gone, and a read-only server may no longer be the primary. In both cases, only a new
+   * connection can find the primary.
    */
-  static boolean sparesSession(SQLException e) {
+  static boolean keepsSessionUsable(SQLException e) {
     return isTransient(e)
         && !(e instanceof SQLTimeoutException)
         && !READ_ONLY.equals(e.getSQLState());
@@ -44,7 +48,10 @@ final class SqlErrors {
         || TRANSIENT.stream().anyMatch(String.valueOf(e.getSQLState())::startsWith);
   }
 
-  /** Leaves out the server's details, which may quote stored data. */
+  /**
+   * Returns the first line of the error. The server's details are left out, because they may quote
+   * stored data.
+   */
   static String reason(SQLException e) {
     String line = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
     String reason =
@@ -54,8 +61,10 @@ final class SqlErrors {
         : reason;
   }
 
+  /** Returns the {@link #reason}, followed by what to do about it, if we know. */
   static String withRemedy(SQLException e) {
-    // The driver reports these two under the same state as a missing password.
+    // The driver gives these two errors the same SQLSTATE as a missing password, so only its
+    // text tells them apart.
     if (reason(e).toLowerCase(Locale.ROOT).contains("channel binding")) {
       return reason(e)
           + "; use a SCRAM login, or have the server's certificate checked instead: put sslmode=verify-full into the URL, without channelBinding. On a private network, sslmode=disable turns TLS off";

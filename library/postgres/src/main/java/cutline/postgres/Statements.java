@@ -23,14 +23,16 @@ record Statements(String schema, String member, long self) {
   static final int PAGE_ROWS = 1_000;
 
   /**
-   * A page, or one statement of a commit, ends with the value that reaches this size. While one is
-   * in transit, the session looks silent.
+   * A page of a scan, or one statement of a commit, ends with the value that reaches this size. The
+   * server shows no new activity while a statement or its result is in transit, so a much larger
+   * one could make a standby think that this process has timed out.
    */
   static final int PAGE_BYTES = 1 << 20;
 
   /**
-   * The SQLSTATE of a failed check of the owner and the commit number. A check divides by the
-   * number of matching rows, because an error also stops the statements that were sent with it.
+   * The SQLSTATE of a failed owner check: division by zero. The check divides by the number of rows
+   * that match the expected head. It must raise an error, and not just return no row, because only
+   * an error stops the statements that were sent along with it.
    */
   static final String CHECK_FAILED = "22012";
 
@@ -43,25 +45,38 @@ record Statements(String schema, String member, long self) {
 
   private static final String IS_SYNCHRONOUS = "current_setting('synchronous_standby_names') <> ''";
 
-  /** Fails unless "own" has a row. Returns whether commits wait for a standby server. */
+  /**
+   * Ends an owner check, whose subquery "own" has a row if the head was as expected. Fails if it
+   * has none, or if this is no longer our session. Returns whether commits wait for a synchronous
+   * replica.
+   */
   private static final String REQUIRE_OWN =
       "SELECT " + IS_SYNCHRONOUS + ", 1 / count(*) FROM own WHERE " + IS_OWN_SESSION;
 
-  /** The {@link Place}'s table and timeline, in a query that reads the member's row as "own". */
-  private static final String HERE =
+  /**
+   * The {@link LocationFingerprint}'s table and timeline, in a query that reads the member's row as
+   * "own".
+   */
+  private static final String ACTUAL_LOCATION =
       """
       concat_ws('/', (pg_control_system()).system_identifier,
         (SELECT oid FROM pg_database WHERE datname = current_database()), own.tableoid),
       left(pg_walfile_name(pg_current_wal_lsn()), 8)\
       """;
 
-  /** The key of the {@link Place}'s record. No scan reaches it, because UTF-8 has no such byte. */
-  private static final String PLACE = "decode('ff', 'hex')";
+  /**
+   * The key of the recorded location. No scan reaches it, because the byte 0xFF never occurs in
+   * UTF-8.
+   */
+  private static final String LOCATION_KEY = "decode('ff', 'hex')";
 
-  /** The session that has the lock with a given name. Only a superuser can end a superuser's. */
+  /**
+   * A subquery for the session that holds the lock with a given name. It is watchable if our role
+   * may both see its activity and end it. Only a superuser can end a superuser's session.
+   */
   private static final String HOLDER =
       """
-      (SELECT pid, concat(pid, ' ', state_change) AS sign,
+      (SELECT pid, concat(pid, ' ', state_change) AS activity,
           (wait_event IN ('ClientRead', 'ClientWrite')) IS TRUE AS awaits_client,
           state_change IS NOT NULL AND (NOT rolsuper OR current_setting('is_superuser')::boolean)
             AND (pg_has_role(usesysid, 'USAGE') OR pg_has_role('pg_signal_backend', 'USAGE')) AS is_watchable
@@ -78,7 +93,7 @@ record Statements(String schema, String member, long self) {
         SELECT set_config(name, wanted, false) FROM pg_settings JOIN (VALUES
           -- Every statement names its schema.
           ('search_path', 'pg_catalog'),
-          -- A commit waits for the disk and any synchronous standby, and warns if it has not.
+          -- A commit waits for the disk and any synchronous replica, and warns if it has not.
           ('synchronous_commit',
             CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END),
           ('client_min_messages', 'warning'),
@@ -97,7 +112,10 @@ record Statements(String schema, String member, long self) {
         self);
   }
 
-  /** Members may start at the same time, so they take turns. */
+  /**
+   * Creates the tables if they are missing. Several members may start at the same time, so they
+   * take turns under an advisory lock.
+   */
   Sql createTables() {
     String block =
         """
@@ -140,14 +158,19 @@ record Statements(String schema, String member, long self) {
   }
 
   /**
-   * Returns whether it got the lock, or no row if the server is read-only. A statement that waited
-   * for days would keep the server from removing old rows.
+   * Tries to take the lock without waiting. Returns whether it did, or no row if the server is
+   * read-only. A standby polls with this statement, because one that waited for days would keep
+   * {@code VACUUM} from removing old rows.
    */
   Sql tryLock() {
     return lock(
         "pg_try_advisory_lock", "HAVING NOT current_setting('transaction_read_only')::boolean");
   }
 
+  /**
+   * Calls a lock function. If this is no longer our session, the count is zero, and the statement
+   * fails with {@link #CHECK_FAILED}.
+   */
   private Sql lock(String function, String condition) {
     return Sql.of(
         "SELECT %s(hashtextextended(?, 0) / count(*)) WHERE %s %s"
@@ -162,13 +185,18 @@ record Statements(String schema, String member, long self) {
 
   /** Describes the session that has the lock, if any; see {@link MemberLock}. */
   Sql readHolder() {
-    return Sql.of("SELECT sign, awaits_client, is_watchable FROM " + HOLDER, lockName());
+    return Sql.of("SELECT activity, awaits_client, is_watchable FROM " + HOLDER, lockName());
   }
 
-  /** Ends the session that has the lock, and returns a row, unless its sign has changed. */
-  Sql endHolder(String sign) {
+  /**
+   * Ends the session that has the lock, and returns a row. Does nothing if that session has shown
+   * new activity since we read it.
+   */
+  Sql endHolder(String activity) {
     return Sql.of(
-        "SELECT pg_terminate_backend(pid) FROM " + HOLDER + " WHERE sign = ?", lockName(), sign);
+        "SELECT pg_terminate_backend(pid) FROM " + HOLDER + " WHERE activity = ?",
+        lockName(),
+        activity);
   }
 
   /** Returns the head. A new member gets one, with no owner and no commit. */
@@ -191,9 +219,10 @@ record Statements(String schema, String member, long self) {
   }
 
   /**
-   * Checks the owner by writing its row, because a deposed primary still answers reads, but can't
-   * get a write confirmed by its synchronous standby. The number stays the same, so a failover that
-   * loses this write has lost no commit.
+   * Fails unless the head is unchanged. After a failover, the old primary may still answer reads,
+   * but it can't get a write confirmed by its synchronous replica. So this check writes the row
+   * instead of reading it. The commit number stays the same, so a failover that loses this write
+   * has lost no commit.
    */
   Sql checkOwner(Head head) {
     return sql(
@@ -211,15 +240,19 @@ record Statements(String schema, String member, long self) {
   /**
    * Commits a batch and makes this process the owner, unless the head has changed. If the answer is
    * lost, send it again: applying a batch twice changes nothing, and the second commit waits for
-   * the standby, too.
+   * the synchronous replica, too.
    */
   Sql commit(Head head, Batch batch) {
     return begin(head, batch).then(Sql.of("COMMIT"));
   }
 
-  /** The first commit includes the place, or else a new store could be taken for an old one. */
-  Sql claim(Head head, Batch batch, boolean isAtRecordedLocation) {
-    return begin(head, batch).then(putPlace(isAtRecordedLocation)).then(Sql.of("COMMIT"));
+  /**
+   * Like {@link #commit}, for a process's first commit, which also records the location. Both must
+   * be one transaction: a store with data but no recorded location counts as not moved, so a crash
+   * in between would let a new store pass for a verified one.
+   */
+  Sql claim(Head head, Batch batch, boolean isVerified) {
+    return begin(head, batch).then(putLocation(isVerified)).then(Sql.of("COMMIT"));
   }
 
   private Sql begin(Head head, Batch batch) {
@@ -276,7 +309,10 @@ record Statements(String schema, String member, long self) {
     return deleted.isEmpty() ? put(keys, values) : delete(deleted).then(put(keys, values));
   }
 
-  /** With {@code key = ANY (?)}, a plan for a small table would read all of the member's keys. */
+  /**
+   * Deletes keys, with one index lookup for each. With a plain {@code key = ANY (?)}, a plan that
+   * was made while the table was small would read all of the member's keys.
+   */
   private Sql delete(List<byte[]> keys) {
     return sql(
         """
@@ -298,25 +334,28 @@ record Statements(String schema, String member, long self) {
         values.toArray(byte[][]::new));
   }
 
-  /** Returns the components of a {@link Place}. */
-  Sql readPlace() {
+  /** Returns the components of a {@link LocationFingerprint}. */
+  Sql readLocation() {
     return sql(
         """
-        SELECT %s, EXISTS (SELECT FROM {schema}.cutline_entry WHERE member = ?), encode(value, 'escape'), place.xmin::text
-        FROM {schema}.cutline_member AS own LEFT JOIN {schema}.cutline_entry AS place ON member = ? AND key = %s WHERE name = ?\
+        SELECT %s, EXISTS (SELECT FROM {schema}.cutline_entry WHERE member = ?), encode(value, 'escape'), recorded.xmin::text
+        FROM {schema}.cutline_member AS own LEFT JOIN {schema}.cutline_entry AS recorded ON member = ? AND key = %s WHERE name = ?\
         """
-            .formatted(HERE, PLACE),
+            .formatted(ACTUAL_LOCATION, LOCATION_KEY),
         member,
         member,
         member);
   }
 
-  /** Like {@link #checkOwner}, this is no commit. The owner repeats it on every new session. */
-  Sql recordLocation(Head head, boolean isAtRecordedLocation) {
-    return checkOwner(head).then(putPlace(isAtRecordedLocation));
+  /**
+   * Checks the owner, and rewrites the recorded location. Like {@link #checkOwner}, this leaves the
+   * commit number unchanged.
+   */
+  Sql recordLocation(Head head, boolean isVerified) {
+    return checkOwner(head).then(putLocation(isVerified));
   }
 
-  private Sql putPlace(boolean isAtRecordedLocation) {
+  private Sql putLocation(boolean isVerified) {
     return sql(
         """
         INSERT INTO {schema}.cutline_entry SELECT name, %s, convert_to(concat_ws(' ', %s, %s, %s), 'UTF8')
@@ -324,29 +363,32 @@ record Statements(String schema, String member, long self) {
         ON CONFLICT (member, key) DO UPDATE SET value = excluded.value\
         """
             .formatted(
-                PLACE,
-                HERE,
+                LOCATION_KEY,
+                ACTUAL_LOCATION,
                 IS_SYNCHRONOUS,
-                isAtRecordedLocation ? "pg_current_xact_id()::xid" : "'-'"),
+                isVerified ? "pg_current_xact_id()::xid" : "'-'"),
         member);
   }
 
-  /** Tells later processes about a loss, unless one of them has taken over already. */
+  /**
+   * Marks the recorded location with {@link LocationFingerprint#LOST}, so that later processes
+   * refuse the store. Does nothing if another process has already taken over.
+   */
   Sql recordLoss() {
     return sql(
         """
         UPDATE {schema}.cutline_entry SET value = value || ' %s' WHERE member = ? AND key = %s
           AND EXISTS (SELECT FROM {schema}.cutline_member WHERE name = member AND owner = ?)\
         """
-            .formatted(Place.LOST, PLACE),
+            .formatted(LocationFingerprint.LOST, LOCATION_KEY),
         member,
         self);
   }
 
-  /** Returns the statement with which an operator appends a word to the place's record. */
+  /** Returns the statement with which an operator appends a word to the recorded location. */
   String appendByHand(String word) {
     return "UPDATE %s.cutline_entry SET value = value || ' %s' WHERE member = %s AND key = %s"
-        .formatted(Sql.identifier(schema), word, Sql.literal(member), PLACE);
+        .formatted(Sql.identifier(schema), word, Sql.literal(member), LOCATION_KEY);
   }
 
   /** Returns the first keys and values in a range, and then checks that nobody else has written. */

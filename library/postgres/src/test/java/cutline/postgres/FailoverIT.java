@@ -36,7 +36,7 @@ class FailoverIT {
       "SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND usename = 'app'";
 
   @AutoClose private PostgresCluster primary;
-  @AutoClose private PostgresCluster standby;
+  @AutoClose private PostgresCluster replica;
   @AutoClose private Store store;
   private PGSimpleDataSource source;
 
@@ -50,26 +50,26 @@ class FailoverIT {
     sql(primary, "ALTER ROLE app SET client_min_messages = error");
     source = source(primary);
     store = PostgresStore.open(source, OF_SESSION, "A", _ -> {});
-    standby = primary.standby();
+    replica = primary.standby();
     source.setServerNames(new String[] {"127.0.0.1", "127.0.0.1"});
-    source.setPortNumbers(new int[] {primary.port(), standby.port()});
+    source.setPortNumbers(new int[] {primary.port(), replica.port()});
   }
 
   private void makeSynchronous() throws Exception {
     sql(primary, "ALTER SYSTEM SET synchronous_standby_names = '*'");
     primary.kill();
     primary.start();
-    standby.kill(); // Otherwise, it would reconnect only after five seconds.
-    standby.start();
+    replica.kill(); // Otherwise, it would reconnect only after five seconds.
+    replica.start();
     store.commit(put("before"));
   }
 
   /** In both cases, the primary has the commit. A terminated session also loses the answer. */
   @ParameterizedTest
   @ValueSource(strings = {"pg_cancel_backend", "pg_terminate_backend"})
-  void aCommitIsRepeatedUntilTheStandbyHasIt(String interruption) throws Exception {
+  void aCommitIsRepeatedUntilTheReplicaHasIt(String interruption) throws Exception {
     makeSynchronous();
-    standby.kill();
+    replica.kill();
     Future<String> commit = commitInBackground(store, "during");
     String waitingCommit = WAITING.replace("pid", "pid || ' ' || query_start");
     String first =
@@ -81,20 +81,20 @@ class FailoverIT {
             () -> sql(primary, waitingCommit), found -> !found.isEmpty() && !found.equals(first));
     assertThat(commit).isNotDone();
 
-    standby.start();
+    replica.start();
     commit.get();
     primary.kill();
-    sql(standby, "SELECT pg_promote()");
+    sql(replica, "SELECT pg_promote()");
     store.commit(put("after"));
     assertThat(Contents.of(store, "")).containsOnlyKeys("before", "during", "after");
   }
 
   /** Its first write times out, and the abandoned session keeps the lock while it waits. */
   @Test
-  void aStartWaitsForTheStandbyServerDespiteItsOwnLock() throws Exception {
+  void aStartWaitsForTheReplicaDespiteItsOwnLock() throws Exception {
     makeSynchronous();
     store.close();
-    standby.kill();
+    replica.kill();
     FutureTask<Store> start =
         new FutureTask<>(() -> PostgresStore.open(source, OF_SESSION, "A", _ -> {}));
     Thread.ofPlatform().daemon().start(start);
@@ -106,7 +106,7 @@ class FailoverIT {
           attempts.add(sql(primary, waitsForLock));
           return attempts.size() > 2;
         });
-    standby.start();
+    replica.start();
     store = start.get();
     assertThat(Contents.of(store, "")).containsOnlyKeys("before");
   }
@@ -114,7 +114,7 @@ class FailoverIT {
   @Test
   void closingEndsTheWaitForAnAnswer() throws Exception {
     makeSynchronous();
-    standby.kill();
+    replica.kill();
     Future<String> commit = commitInBackground(store, "during");
     await().atMost(TIMEOUT).until(() -> !sql(primary, WAITING).isEmpty());
     store.close();
@@ -125,9 +125,9 @@ class FailoverIT {
   @Test
   void anOldPrimaryThatReturnsReadOnlyIsNotBelieved() throws Exception {
     primary.kill();
-    sql(standby, "SELECT pg_promote()");
+    sql(replica, "SELECT pg_promote()");
     store.commit(put("new"));
-    standby.kill();
+    replica.kill();
     primary.shell("touch data/standby.signal && : >log");
     primary.start();
 
@@ -136,18 +136,18 @@ class FailoverIT {
         "timeout 120 sh -c 'until [ $(grep -c \"authorized: user=app\" log) -gt 1 ]; do sleep 0.1; done'");
     assertThat(commit).as("after two connections to the old primary").isNotDone();
     source.setTargetServerType("primary");
-    standby.start();
+    replica.start();
     commit.get();
     assertThat(Contents.of(store, "")).containsOnlyKeys("new", "during");
   }
 
   @Test
-  void anAsynchronousStandbyThatHasLostCommitsStopsTheMember() throws Exception {
-    standby.kill();
+  void anAsynchronousReplicaThatHasLostCommitsStopsTheMember() throws Exception {
+    replica.kill();
     store.commit(put("lost"));
     primary.kill();
-    standby.start();
-    sql(standby, "SELECT pg_promote()");
+    replica.start();
+    sql(replica, "SELECT pg_promote()");
     assertThatThrownBy(() -> store.commit(put("after")))
         .hasMessageStartingWith("the database has lost confirmed commits (it has 1 of 2)");
     assertThat(refusal(source, OF_SESSION, "A")).startsWith("the database has lost confirmed");
@@ -158,13 +158,13 @@ class FailoverIT {
     await()
         .atMost(TIMEOUT)
         .until(
-            () -> sql(standby, "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(end)),
+            () -> sql(replica, "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(end)),
             "t"::equals);
     primary.kill();
-    sql(standby, "SELECT pg_promote()");
+    sql(replica, "SELECT pg_promote()");
   }
 
-  private boolean isInPlaceAfterRestart() throws Exception {
+  private boolean isAtRecordedLocationAfterRestart() throws Exception {
     store.close();
     store = PostgresStore.open(source, OF_SESSION, "A", _ -> {});
     return store.isAtRecordedLocation();
@@ -177,27 +177,27 @@ class FailoverIT {
     store.close();
     failOver();
     String refusal = refusal(source, OF_SESSION, "A");
-    assertThat(refusal).startsWith("the database has failed over without a synchronous standby");
+    assertThat(refusal).startsWith("the database has failed over without a synchronous replica");
     assertThat(refusal(source, OF_SESSION, "A")).isEqualTo(refusal);
 
-    follow(standby, refusal);
-    assertThat(isInPlaceAfterRestart()).isFalse();
-    assertThat(isInPlaceAfterRestart()).isFalse();
+    follow(replica, refusal);
+    assertThat(isAtRecordedLocationAfterRestart()).isFalse();
+    assertThat(isAtRecordedLocationAfterRestart()).isFalse();
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void anIdleMemberThatLostNothingCanRestart(boolean wasInPlace) throws Exception {
-    if (wasInPlace) {
+  void anIdleMemberThatLostNothingCanRestart(boolean wasVerified) throws Exception {
+    if (wasVerified) {
       store.recordLocation();
     }
     failOver();
     store.checkOwner();
-    assertThat(isInPlaceAfterRestart()).isEqualTo(wasInPlace);
+    assertThat(isAtRecordedLocationAfterRestart()).isEqualTo(wasVerified);
   }
 
   /** The setting changes while the session lasts, as it does under Patroni. */
-  private void reloadSynchronousStandbys(String names) throws Exception {
+  private void reloadSynchronousReplicas(String names) throws Exception {
     sql(primary, "ALTER SYSTEM SET synchronous_standby_names = '%s'".formatted(names));
     sql(primary, "SELECT pg_reload_conf()");
     await()
@@ -208,18 +208,18 @@ class FailoverIT {
   @Test
   void afterASynchronousFailoverAStoppedMemberNeedsOnlyItsPeers() throws Exception {
     store.recordLocation();
-    reloadSynchronousStandbys("*");
+    reloadSynchronousReplicas("*");
     store.commit(put("a"));
     store.close();
     failOver();
-    assertThat(isInPlaceAfterRestart()).isFalse();
+    assertThat(isAtRecordedLocationAfterRestart()).isFalse();
     assertThat(Contents.of(store, "")).containsOnlyKeys("a");
   }
 
   @Test
-  void aStandbyServerThatIsNoLongerSynchronousIsNotBelieved() throws Exception {
+  void aReplicaThatIsNoLongerSynchronousIsNotBelieved() throws Exception {
     makeSynchronous();
-    reloadSynchronousStandbys("");
+    reloadSynchronousReplicas("");
     store.checkOwner();
     store.close();
     failOver();

@@ -45,11 +45,11 @@ class MemberLockIT {
   private static PostgresCluster server;
 
   private final Queue<String> reports = new ConcurrentLinkedQueue<>();
-  private final ScheduledExecutorService pulses = Executors.newSingleThreadScheduledExecutor();
+  private final ScheduledExecutorService heartbeats = Executors.newSingleThreadScheduledExecutor();
   private final ExecutorService standbys = Executors.newCachedThreadPool();
   private final List<Store> stores = new ArrayList<>();
   private Store owner;
-  private Future<?> pulse;
+  private Future<?> heartbeat;
 
   @BeforeAll
   static void startServer() throws Exception {
@@ -66,12 +66,12 @@ class MemberLockIT {
   void startOwner() throws Exception {
     owner = PostgresStore.open(source(server), PUBLIC, "A", reports::add);
     stores.add(owner);
-    pulse = pulses.scheduleWithFixedDelay(owner::heartbeat, 0, 200, TimeUnit.MILLISECONDS);
+    heartbeat = heartbeats.scheduleWithFixedDelay(owner::heartbeat, 0, 200, TimeUnit.MILLISECONDS);
   }
 
   @AfterEach
   void stop() {
-    pulses.shutdownNow();
+    heartbeats.shutdownNow();
     standbys.shutdownNow();
     standbys.close();
     stores.forEach(Store::close);
@@ -97,14 +97,14 @@ class MemberLockIT {
         .until(() -> reports.stream().filter(line -> line.contains(text)).count() >= count);
   }
 
-  /** The standby sends no pulse, like one that freezes between its lock and its claim. */
+  /** The standby sends no heartbeat, like one that freezes between its lock and its claim. */
   @Test
-  void whoeverWaitsForTheLockEndsASilentHolder() throws Exception {
+  void aWaitingProcessEndsAHolderThatHasTimedOut() throws Exception {
     Future<Store> standby = standBy(source(server));
-    pulse.cancel(false);
+    heartbeat.cancel(false);
     Store frozen = standby.get();
     owner.commit(put("after"));
-    awaitReports("is silent, so this one has ended", 2);
+    awaitReports("has timed out, so this one has ended", 2);
     assertThatThrownBy(frozen::checkOwner).hasMessageContaining("during this start");
   }
 
@@ -158,7 +158,7 @@ class MemberLockIT {
     Future<Store> standby = standBy(other);
     awaitReports("can't replace the owner of A", 1);
     sql(server, "GRANT pg_read_all_stats, pg_signal_backend TO other");
-    pulse.cancel(false);
+    heartbeat.cancel(false);
     standby.get().checkOwner();
   }
 

@@ -12,6 +12,7 @@ import org.rocksdb.Status;
 /** Turns disk errors into one-line messages that say what failed, where, and what to do. */
 final class DiskErrors {
 
+  /** What to do about an error, by a part of the operating system's message. */
   private static final Map<String, String> ADVICE = new LinkedHashMap<>();
 
   static {
@@ -39,6 +40,7 @@ final class DiskErrors {
     return new StoreException(what + ": " + reason + "; " + advice, cause);
   }
 
+  /** Returns whether the failure was caused by a full disk or an exhausted quota. */
   static boolean isFull(StoreException failure) {
     if (failure.getCause() instanceof RocksDBException e
         && e.getStatus() != null
@@ -49,6 +51,7 @@ final class DiskErrors {
     return reason.contains("no space left") || reason.contains("quota exceeded");
   }
 
+  /** Returns the refusal for a store whose files are damaged or missing. */
   static StoreException damaged(String what) {
     return new StoreException(
         what

@@ -17,7 +17,10 @@ final class EndMark implements AutoCloseable {
   static final String NAME = "CUTLINE.end";
   private static final int SIZE = 2 * Long.BYTES;
 
-  /** Not a channel, because an interrupt would close that. */
+  /**
+   * The mark, followed by its complement as a checksum. This isn't a {@code FileChannel}, because
+   * interrupting a thread that uses a channel closes it.
+   */
   private final RandomAccessFile file;
 
   /** Creates the file if it is missing. */

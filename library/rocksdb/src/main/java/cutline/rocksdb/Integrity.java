@@ -47,6 +47,11 @@ final class Integrity {
 
   private final Path directory;
   private final List<Path> logs = new ArrayList<>();
+
+  /**
+   * Whether some file shows that RocksDB has finished creating the database, so {@code CURRENT}
+   * must exist.
+   */
   private boolean wasCreated;
 
   /** The files whose last record is incomplete. */
@@ -71,7 +76,7 @@ final class Integrity {
    * Removes incomplete last records that were never confirmed. Throws an exception for any other
    * damage, except for a loss at the log's end that an operator has accepted.
    */
-  static void check(StoreDirectory directory, Place place, Consumer<String> report)
+  static void check(StoreDirectory directory, LocationFingerprint location, Consumer<String> report)
       throws IOException, StoreException {
     Integrity integrity = new Integrity(directory.path());
     long confirmed = directory.end().read();
@@ -81,7 +86,7 @@ final class Integrity {
       WriteAheadLogs logs = new WriteAheadLogs(integrity.logs, manifest);
       Optional<String> loss = logs.loss(confirmed);
       if (loss.isPresent()) {
-        place.requireLossAccepted(loss.get());
+        location.requireLossAccepted(loss.get());
       }
       integrity.torn.putAll(logs.torn());
       integrity.cutTornFiles(report);
@@ -113,6 +118,10 @@ final class Integrity {
         .getBytes(StandardCharsets.ISO_8859_1);
   }
 
+  /**
+   * Reads the manifest that {@code CURRENT} names, and checks that it is intact and belongs to this
+   * store.
+   */
   private Manifest checkManifest(Path current, long confirmed) throws IOException, StoreException {
     String line = new String(Files.readAllBytes(current), StandardCharsets.ISO_8859_1);
     Matcher named = CURRENT.matcher(line);
@@ -136,9 +145,10 @@ final class Integrity {
     if (read.end() == End.CORRUPT) {
       throw DiskErrors.damaged(read.corruption(manifest));
     }
-    // RocksDB deletes old files only after it has synced the record that replaces them. So if an
-    // append was interrupted, they are all there. If not, the logs have a gap or a table is
-    // missing.
+    // A torn last record may be an interrupted append, or damage. Cutting it off is safe either
+    // way, because RocksDB deletes old files only after it has synced the record that replaces
+    // them. After an interrupted append, those files are all still there. After damage, a later
+    // check finds a gap in the logs, or a missing table.
     if (read.end() == End.TORN) {
       torn.put(manifest, read);
     }

@@ -4,7 +4,11 @@ import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The start of RocksDB's manifest. RocksDB itself checks the list of files that follows. */
+/**
+ * The fields of RocksDB's manifest that say which database it belongs to, and where the logs must
+ * continue. Each record starts with these fields. RocksDB itself checks the list of files that
+ * follows them.
+ */
 final class Manifest {
 
   private static final int COMPARATOR = 1;
@@ -21,8 +25,8 @@ final class Manifest {
   private long lastSequence;
 
   /**
-   * RocksDB encodes numbers and byte strings in the same way as protobuf, so protobuf's classes can
-   * read them.
+   * Applies the manifest's next record. RocksDB encodes numbers and byte strings in the same way as
+   * protobuf, so protobuf's classes can read them.
    */
   void apply(ByteBuffer record) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(record);
@@ -50,6 +54,7 @@ final class Manifest {
     return firstLog;
   }
 
+  /** Returns the last sequence number that the manifest has recorded. */
   long lastSequence() {
     return lastSequence;
   }

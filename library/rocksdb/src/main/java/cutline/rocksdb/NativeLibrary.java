@@ -73,17 +73,23 @@ final class NativeLibrary {
       RocksDB.loadLibrary(List.of(unpacked(packed, kept.get()).toString()));
       return true;
     } catch (UnsatisfiedLinkError e) {
-      return false; // Only one class loader in a JVM can load a file, so the next needs its own.
+      // Only one class loader in a JVM can load a given file, so another one needs its own copy.
+      // If the cause is something else, loading that copy fails, too, and reports it.
+      return false;
     }
   }
 
+  /**
+   * Returns this user's directory for the shared copy; empty if other users could put code there.
+   */
   private static Optional<Path> privateDirectory() {
     try {
       Path directory = PrivateFiles.temporary("cutline-rocksdb-");
       PrivateFiles.claim(directory);
       return PrivateFiles.isExposed(directory) ? Optional.empty() : Optional.of(directory);
     } catch (IOException e) {
-      return Optional.empty(); // Another user may have created the directory.
+      // Another user may have created the directory. The caller then unpacks its own copy.
+      return Optional.empty();
     }
   }
 

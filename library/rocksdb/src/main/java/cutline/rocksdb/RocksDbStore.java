@@ -27,34 +27,44 @@ import org.rocksdb.WriteOptions;
  */
 public final class RocksDbStore implements Store {
 
-  /** No scan reaches this key, because UTF-8 has no such byte. */
-  private static final byte[] PLACE = {(byte) 0xFF};
+  /**
+   * The key of the recorded location. No scan reaches it, because the byte 0xFF never occurs in
+   * UTF-8.
+   */
+  private static final byte[] LOCATION_KEY = {(byte) 0xFF};
 
   private final StoreDirectory directory;
-  private final Place place;
+  private final LocationFingerprint location;
   private final RocksDbSettings settings;
   private final WriteOptions synced = new WriteOptions().setSync(true);
   private final RocksDB database;
 
-  /** Written at the start of every commit, so that a log from a different store is detected. */
+  /**
+   * RocksDB's unique id for this database. Every commit starts with it, so that {@link
+   * WriteAheadLogs} can detect a log from another store.
+   */
   private final byte[] identity;
 
-  private @Nullable String stopped;
+  /** Why the store can no longer be used; {@code null} while it can. */
+  private @Nullable String stopReason;
 
   private boolean isAtRecordedLocation;
   private boolean hasAcceptedLoss;
   private boolean closed;
-  private int scans;
+  private int runningScans;
 
   private interface Changes {
     void addTo(WriteBatch writes) throws RocksDBException;
   }
 
   private RocksDbStore(
-      StoreDirectory directory, Place place, RocksDbSettings settings, RocksDB database)
+      StoreDirectory directory,
+      LocationFingerprint location,
+      RocksDbSettings settings,
+      RocksDB database)
       throws IOException, StoreException {
     this.directory = directory;
-    this.place = place;
+    this.location = location;
     this.settings = settings;
     this.database = database;
     this.identity = Integrity.identity(directory.path());
@@ -91,8 +101,8 @@ public final class RocksDbStore implements Store {
       StoreDirectory claimed = StoreDirectory.claim(directory, report);
       @Nullable RocksDbStore store = null;
       try {
-        store = recover(claimed, new Place(directory), report, changes);
-        store.findPlace(report);
+        store = recover(claimed, new LocationFingerprint(directory), report, changes);
+        store.checkLocation(report);
         return store;
       } catch (Throwable e) {
         if (store != null) {
@@ -107,9 +117,12 @@ public final class RocksDbStore implements Store {
   }
 
   private static RocksDbStore recover(
-      StoreDirectory directory, Place place, Consumer<String> report, Consumer<Options> changes)
+      StoreDirectory directory,
+      LocationFingerprint location,
+      Consumer<String> report,
+      Consumer<Options> changes)
       throws IOException, RocksDBException, StoreException {
-    Integrity.check(directory, place, report);
+    Integrity.check(directory, location, report);
     RocksDbSettings settings = new RocksDbSettings();
     changes.accept(settings.options());
     @Nullable RocksDB database = null;
@@ -117,7 +130,7 @@ public final class RocksDbStore implements Store {
       database = RocksDB.open(settings.options(), directory.path().toString());
       // Check every block now, so that any damage is found before the store is used.
       database.verifyChecksum();
-      RocksDbStore store = new RocksDbStore(directory, place, settings, database);
+      RocksDbStore store = new RocksDbStore(directory, location, settings, database);
       store.beginLog();
       return store;
     } catch (Throwable e) {
@@ -130,24 +143,31 @@ public final class RocksDbStore implements Store {
   }
 
   /**
-   * Writes an empty commit, so that every log records its first sequence number. A gap between this
-   * number and the manifest's last number shows that the manifest is outdated.
+   * Writes an empty commit, so that even an idle store's log records its first sequence number. If
+   * someone puts back an older manifest, the next check then finds a gap between the manifest's
+   * last number and this one.
    */
   private void beginLog() throws IOException, StoreException {
     write(nothing -> {});
-    directory.end().sync(); // After an accepted loss, the mark has moved back.
+    // After an accepted loss, this write has lowered the end mark. If a power cut brought the old
+    // mark back, the store would be refused again.
+    directory.end().sync();
   }
 
-  private void findPlace(Consumer<String> report)
+  /**
+   * Finds out whether the store has moved, and records the answer, including any decision by an
+   * operator.
+   */
+  private void checkLocation(Consumer<String> report)
       throws IOException, RocksDBException, StoreException {
-    byte[] recorded = database.get(PLACE);
+    byte[] recorded = database.get(LOCATION_KEY);
     isAtRecordedLocation =
-        place.isAtRecordedLocation(recorded, database.getLatestSequenceNumber() > 0, report);
-    if (!Arrays.equals(recorded, place.record(isAtRecordedLocation))) {
-      write(writes -> writes.put(PLACE, place.record(isAtRecordedLocation)));
+        location.isAtRecordedLocation(recorded, database.getLatestSequenceNumber() > 0, report);
+    if (!Arrays.equals(recorded, location.record(isAtRecordedLocation))) {
+      write(writes -> writes.put(LOCATION_KEY, location.record(isAtRecordedLocation)));
     }
-    hasAcceptedLoss = place.isLossAccepted();
-    place.deleteOperatorFiles();
+    hasAcceptedLoss = location.isLossAccepted();
+    location.deleteOperatorFiles();
   }
 
   @Override
@@ -158,7 +178,7 @@ public final class RocksDbStore implements Store {
   @Override
   public synchronized void recordLocation() throws StoreException {
     requireUsable();
-    write(writes -> writes.put(PLACE, place.record(true)));
+    write(writes -> writes.put(LOCATION_KEY, location.record(true)));
   }
 
   @Override
@@ -168,12 +188,12 @@ public final class RocksDbStore implements Store {
 
   @Override
   public String howToAcceptLoss() {
-    return place.howToAcceptLoss();
+    return location.howToAcceptLoss();
   }
 
   @Override
   public String howToTrust() {
-    return place.howToTrust();
+    return location.howToTrust();
   }
 
   @Override
@@ -208,7 +228,7 @@ public final class RocksDbStore implements Store {
     } catch (IOException | RocksDBException e) {
       // Don't allow a second attempt: it might seem to succeed, but the state on disk is unknown.
       StoreException failed = DiskErrors.with("cannot write to the store in " + directory, e);
-      stopped = "the store in " + directory + " can no longer be used, because a commit failed";
+      stopReason = "the store in " + directory + " can no longer be used, because a commit failed";
       throw failed;
     }
   }
@@ -217,7 +237,7 @@ public final class RocksDbStore implements Store {
   public synchronized void scan(String prefix, BiConsumer<String, byte[]> visitor)
       throws StoreException {
     requireUsable();
-    scans++;
+    runningScans++;
     try (Slice end = new Slice(Utf8Keys.upperBound(prefix));
         ReadOptions range = new ReadOptions().setIterateUpperBound(end);
         RocksIterator entries = database.newIterator(range)) {
@@ -228,7 +248,7 @@ public final class RocksDbStore implements Store {
     } catch (RocksDBException e) {
       throw DiskErrors.with("cannot read the store in " + directory, e);
     } finally {
-      scans--;
+      runningScans--;
     }
   }
 
@@ -239,7 +259,7 @@ public final class RocksDbStore implements Store {
   synchronized RocksDbStore reopen(Consumer<String> report) throws StoreException {
     closeDatabase();
     try {
-      RocksDbStore next = recover(directory, place, report, unused -> {});
+      RocksDbStore next = recover(directory, location, report, unused -> {});
       next.isAtRecordedLocation = isAtRecordedLocation;
       next.hasAcceptedLoss = hasAcceptedLoss;
       return next;
@@ -249,8 +269,8 @@ public final class RocksDbStore implements Store {
   }
 
   private void requireUsable() throws StoreException {
-    if (stopped != null) {
-      throw new StoreException(stopped);
+    if (stopReason != null) {
+      throw new StoreException(stopReason);
     }
   }
 
@@ -259,12 +279,12 @@ public final class RocksDbStore implements Store {
     if (closed) {
       return;
     }
-    if (scans > 0) {
+    if (runningScans > 0) {
       throw new IllegalStateException("a scan's visitor must not close the store");
     }
     closed = true;
-    if (stopped == null) {
-      stopped = "the store in " + directory + " is closed";
+    if (stopReason == null) {
+      stopReason = "the store in " + directory + " is closed";
     }
     closeDatabase();
     directory.close();

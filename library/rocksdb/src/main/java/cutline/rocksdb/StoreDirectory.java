@@ -38,8 +38,9 @@ final class StoreDirectory implements AutoCloseable {
   private static final Pattern FORMAT_LINE = Pattern.compile("cutline\\.store/([1-9]\\d{0,8})\n");
 
   /**
-   * The directories in use by this JVM. A file lock excludes only other JVMs, and is released as
-   * soon as this JVM closes any channel to the file.
+   * The directories in use by this JVM. We check this set before we open the lock file, because a
+   * file lock excludes only other JVMs. Worse, closing a second channel to that file would release
+   * the first one's lock.
    */
   private static final Set<Path> CLAIMED = ConcurrentHashMap.newKeySet();
 
@@ -69,7 +70,7 @@ final class StoreDirectory implements AutoCloseable {
         boolean isNew = !Files.exists(path.resolve(FORMAT));
         restrictToOwner(path, isNew, report);
         if (isNew) {
-          mark(path);
+          writeFormatFile(path);
         }
         return new StoreDirectory(path, claim, lock);
       } catch (Throwable e) {
@@ -82,6 +83,9 @@ final class StoreDirectory implements AutoCloseable {
     }
   }
 
+  /**
+   * Creates the directory if it is missing, and syncs its parents, so that it survives a power cut.
+   */
   private static void make(Path path) throws IOException, StoreException {
     if (Files.isDirectory(path)) {
       return;
@@ -102,7 +106,10 @@ final class StoreDirectory implements AutoCloseable {
     }
   }
 
-  /** Anyone with a copy of a store can impersonate its process. */
+  /**
+   * Takes away other users' access, because anyone with a copy of a store can impersonate its
+   * process.
+   */
   private static void restrictToOwner(Path path, boolean isNew, Consumer<String> report)
       throws IOException {
     if (!PrivateFiles.isExposed(path)) {
@@ -114,7 +121,8 @@ final class StoreDirectory implements AutoCloseable {
     }
     try (Stream<Path> files = Files.list(path)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        // The format file is no secret, and changing it would make the store look like a copy.
+        // Skip the format file, which is no secret. Its change time is part of the location
+        // fingerprint, so new permissions would make the store count as moved.
         if (!file.endsWith(FORMAT)) {
           PrivateFiles.tryRestrict(file);
         }
@@ -185,7 +193,7 @@ final class StoreDirectory implements AutoCloseable {
    * Writes the format file before any other file. Otherwise, if this process were killed early, the
    * directory would seem to belong to a different program.
    */
-  private static void mark(Path path) throws IOException {
+  private static void writeFormatFile(Path path) throws IOException {
     Path draft = path.resolve(NEW_FORMAT);
     try (FileChannel out = FileChannel.open(draft, CREATE, WRITE, TRUNCATE_EXISTING)) {
       ByteBuffer line = ByteBuffer.wrap("cutline.store/%d\n".formatted(VERSION).getBytes(UTF_8));
@@ -211,7 +219,8 @@ final class StoreDirectory implements AutoCloseable {
     try (lock) {
       end.close();
     } catch (IOException e) {
-      // Ignore the error: the operating system releases the lock when this process ends.
+      // Nothing is lost: every commit is already on disk, and an end mark that is too low is safe.
+      // At the latest, the operating system releases the lock when this process ends.
     } finally {
       CLAIMED.remove(claim);
     }

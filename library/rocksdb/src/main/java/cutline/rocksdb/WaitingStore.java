@@ -20,7 +20,10 @@ public final class WaitingStore implements Store {
 
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
-  /** Recovery writes the log's contents to a new file, so it needs some room. */
+  /**
+   * How much space must be free before we try again. Recovery needs some, because it writes the
+   * log's contents to a new file.
+   */
   private static final long MIN_FREE_BYTES = 8 << 20;
 
   private final Path directory;
@@ -104,6 +107,7 @@ public final class WaitingStore implements Store {
     }
   }
 
+  /** Reopens the store, and repeats the write. Returns whether that succeeded. */
   private boolean repeat(Write write) throws StoreException {
     try {
       store = store.reopen(report);
@@ -111,7 +115,7 @@ public final class WaitingStore implements Store {
       return true;
     } catch (StoreException e) {
       requireFull(e);
-      return false;
+      return false; // The disk is still full, which has already been reported.
     }
   }
 
@@ -121,6 +125,10 @@ public final class WaitingStore implements Store {
     }
   }
 
+  /**
+   * Sleeps until the next attempt, but throws {@code failure} after an interrupt or {@link
+   * #stopWaiting}.
+   */
   private void pause(StoreException failure) throws StoreException {
     try {
       if (givenUp.await(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {

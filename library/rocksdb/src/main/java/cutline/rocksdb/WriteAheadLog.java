@@ -24,20 +24,26 @@ import java.util.zip.CRC32C;
 record WriteAheadLog(long intact, long damage, long size, End end) {
 
   enum End {
+
+    /** The file ends with its last complete record. */
     CLEAN,
 
     /**
      * The rest of the file contains only zeros, because the file grew before any data was written.
      */
-    BLANK,
+    ZEROS,
 
     /** The rest of the file is one incomplete record. */
     TORN,
 
+    /** The file has damage that an interrupted write can't explain. */
     CORRUPT
   }
 
-  /** Numbers in {@code record} are little-endian. */
+  /**
+   * Receives each complete record, with its offset in the file. Numbers in {@code record} are
+   * little-endian.
+   */
   interface RecordVisitor {
     void visit(long offset, ByteBuffer record) throws IOException, StoreException;
   }
@@ -90,17 +96,21 @@ record WriteAheadLog(long intact, long damage, long size, End end) {
     return file + " is corrupt at offset " + damage;
   }
 
+  /**
+   * Tells an interrupted write from damage. A power cut can leave the last record cut off, or with
+   * sectors of zeros, but it can't leave another record after that one.
+   */
   private static End end(byte[] bytes, int damage, boolean inRecord) {
     if (damage == bytes.length) {
       return inRecord ? End.TORN : End.CLEAN;
     }
-    if (isBlank(bytes, damage, bytes.length)) {
-      return inRecord ? End.TORN : End.BLANK;
+    if (isAllZeros(bytes, damage, bytes.length)) {
+      return inRecord ? End.TORN : End.ZEROS;
     }
     if (anotherRecordFrom(bytes, damage)) {
       return End.CORRUPT;
     }
-    return isCutOff(bytes, damage) || hasBlankSector(bytes, damage) ? End.TORN : End.CORRUPT;
+    return isCutOff(bytes, damage) || hasZeroedSector(bytes, damage) ? End.TORN : End.CORRUPT;
   }
 
   /**
@@ -117,6 +127,7 @@ record WriteAheadLog(long intact, long damage, long size, End end) {
     return false;
   }
 
+  /** Returns whether the file ends in the middle of an otherwise plausible fragment. */
   private static boolean isCutOff(byte[] bytes, int position) {
     if (position + HEADER > bytes.length) {
       return true;
@@ -129,12 +140,15 @@ record WriteAheadLog(long intact, long damage, long size, End end) {
         && end <= position + leftInBlock(position);
   }
 
-  /** If a file grew just before a power cut, sectors that were never written contain zeros. */
-  private static boolean hasBlankSector(byte[] bytes, int from) {
+  /**
+   * Returns whether a sector after {@code from} has only zeros. If a file grew just before a power
+   * cut, the sectors that were never written look like that.
+   */
+  private static boolean hasZeroedSector(byte[] bytes, int from) {
     int begin = from;
     while (begin < bytes.length) {
       int end = Math.min((begin / SECTOR + 1) * SECTOR, bytes.length);
-      if (isBlank(bytes, begin, end)) {
+      if (isAllZeros(bytes, begin, end)) {
         return true;
       }
       begin = end;
@@ -142,7 +156,7 @@ record WriteAheadLog(long intact, long damage, long size, End end) {
     return false;
   }
 
-  private static boolean isBlank(byte[] bytes, int from, int to) {
+  private static boolean isAllZeros(byte[] bytes, int from, int to) {
     for (int position = from; position < to; position++) {
       if (bytes[position] != 0) {
         return false;

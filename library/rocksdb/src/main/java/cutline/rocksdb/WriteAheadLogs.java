@@ -20,15 +20,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteAheadLogs {
 
-  private static final byte NOTE = 3;
+  /**
+   * RocksDB's tag for data that goes only into the log, which is how a commit carries the identity.
+   */
+  private static final byte LOG_DATA = 3;
 
   private final List<Path> logs;
   private final Manifest manifest;
   private final Map<Path, WriteAheadLog> torn = new LinkedHashMap<>();
 
-  private long next;
+  /** The sequence number that the next commit must start with; 0 before the first commit. */
+  private long nextSequence;
 
-  private @Nullable Path before;
+  /** The log that contains the previous commit; {@code null} before the first commit. */
+  private @Nullable Path previousLog;
 
   /** Reads the logs, which must be sorted from oldest to newest. */
   WriteAheadLogs(List<Path> logs, Manifest manifest) throws IOException, StoreException {
@@ -52,7 +57,7 @@ final class WriteAheadLogs {
         return Optional.of(each.getValue().corruption(each.getKey()));
       }
     }
-    long last = Math.max(next - 1, manifest.lastSequence());
+    long last = Math.max(nextSequence - 1, manifest.lastSequence());
     return last >= confirmed
         ? Optional.empty()
         : Optional.of(
@@ -97,29 +102,39 @@ final class WriteAheadLogs {
     try {
       CodedInputStream in = CodedInputStream.newInstance(record);
       in.skipRawBytes(Long.BYTES + Integer.BYTES);
-      return in.readRawByte() == NOTE && Arrays.equals(in.readByteArray(), manifest.identity());
+      return in.readRawByte() == LOG_DATA && Arrays.equals(in.readByteArray(), manifest.identity());
     } catch (IOException e) {
-      return false;
+      return false; // The record has no identity, which the caller reports as damage.
     }
   }
 
+  /**
+   * Checks that a commit starts where the previous one ended. The first one may overlap the tables,
+   * but must not leave a gap after them.
+   */
   private void follow(Path log, ByteBuffer record) throws StoreException {
     long sequence = record.getLong(0);
-    boolean fits = next == 0 ? sequence <= manifest.lastSequence() + 1 : sequence == next;
+    boolean fits =
+        nextSequence == 0 ? sequence <= manifest.lastSequence() + 1 : sequence == nextSequence;
     if (!fits) {
       throw DiskErrors.damaged(
           "commits are missing before commit %d in %s%s"
-              .formatted(sequence, log, before == null ? "" : ", which follows " + before));
+              .formatted(
+                  sequence, log, previousLog == null ? "" : ", which follows " + previousLog));
     }
-    next = sequence + Integer.toUnsignedLong(record.getInt(Long.BYTES));
-    before = log;
+    nextSequence = sequence + Integer.toUnsignedLong(record.getInt(Long.BYTES));
+    previousLog = log;
   }
 
+  /**
+   * Checks that the logs don't end before the manifest's last sequence number, as an old copy
+   * would.
+   */
   private void requireEnd() throws StoreException {
-    if (before != null && next <= manifest.lastSequence()) {
+    if (previousLog != null && nextSequence <= manifest.lastSequence()) {
       throw DiskErrors.damaged(
           "%s ends with commit number %d, but the last commit was number %d"
-              .formatted(before, next - 1, manifest.lastSequence()));
+              .formatted(previousLog, nextSequence - 1, manifest.lastSequence()));
     }
   }
 }

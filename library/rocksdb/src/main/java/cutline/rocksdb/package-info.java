@@ -6,7 +6,7 @@
  * CUTLINE.end}, which says how long the log must be.
  *
  * <p>A store opens with all confirmed commits, or not at all, unless an operator accepts the loss.
- * It notices that it is a copy, but only the other processes can tell whether that copy is old.
+ * It notices that it has moved, but only its peers can tell whether it is stale.
  */
 @NullMarked
 package cutline.rocksdb;

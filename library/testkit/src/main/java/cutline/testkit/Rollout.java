@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * One seed's rolling restart, which adds the scenario's newcomers. Its progress is counted in
+ * One seed's rolling restart, which adds the scenario's joining nodes. Its progress is counted in
  * requests rather than in time, so that the workload continues during it, and usually after it.
  */
 final class Rollout<S, M> {
@@ -18,7 +18,7 @@ final class Rollout<S, M> {
 
   private final World<S, M> world;
   private final Faults<S, M> faults;
-  private final List<TestNode<S, M, ?>> newcomers;
+  private final List<TestNode<S, M, ?>> joiningNodes;
   private final Deque<TestNode<S, M, ?>> remaining = new ArrayDeque<>();
   private final Random random;
 
@@ -28,16 +28,16 @@ final class Rollout<S, M> {
   Rollout(World<S, M> world, Scenario<S, M> scenario, Faults<S, M> faults) {
     this.world = world;
     this.faults = faults;
-    newcomers = new ArrayList<>(scenario.newcomers);
+    joiningNodes = new ArrayList<>(scenario.joiningNodes);
     random = new Random(world.choices.numbers("the rollout").nextLong());
     next = random.nextInt(Math.max(1, scenario.requests));
   }
 
   /** Makes the restarts that are due before this request. */
   void continueTo(int request) {
-    if (next <= request && !newcomers.isEmpty()) {
-      newcomers.forEach(world::grow);
-      newcomers.clear();
+    if (next <= request && !joiningNodes.isEmpty()) {
+      joiningNodes.forEach(world::grow);
+      joiningNodes.clear();
       List<TestNode<S, M, ?>> order = new ArrayList<>(world.nodes.values());
       Collections.shuffle(order, random);
       remaining.addAll(order);

@@ -38,7 +38,7 @@ public final class Scenario<S, M> {
   private final TestSystem<S, M> system;
   final List<Rule<S, M>> always = new ArrayList<>();
   final List<Rule<S, M>> atEnd = new ArrayList<>();
-  final List<TestNode<S, M, ?>> newcomers = new ArrayList<>();
+  final List<TestNode<S, M, ?>> joiningNodes = new ArrayList<>();
   int requests;
   IntConsumer workload = request -> {};
   @Nullable Duration settlingTime;
@@ -62,7 +62,7 @@ public final class Scenario<S, M> {
   public <A extends Application<S, M>> TestNode<S, M, A> grow(
       String name, Supplier<A> application) {
     var node = new TestNode<>(system.world, name, application, true);
-    newcomers.add(node);
+    joiningNodes.add(node);
     return node;
   }
 

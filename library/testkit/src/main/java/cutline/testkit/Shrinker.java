@@ -136,17 +136,17 @@ final class Shrinker<S, M> {
     return world.choices.made.stream().filter(choice -> choice.kind() == kind).toList();
   }
 
-  /** Returns a run if it fails in the same way, and is no longer than its rival. */
-  private @Nullable World<S, M> attempt(long seed, Predicate<Choice> isAllowed, World<S, M> rival) {
+  /** Returns a run if it fails in the same way, and is no longer than the best run so far. */
+  private @Nullable World<S, M> attempt(long seed, Predicate<Choice> isAllowed, World<S, M> best) {
     World<S, M> world = newWorld(new Choices(seed, isAllowed));
-    world.stepLimit = 2 * rival.steps.count(); // Without a crash, there are more heartbeats.
+    world.stepLimit = 2 * best.steps.count(); // Without a crash, there are more heartbeats.
     if (failure.kind().equals(World.LOOP)) {
       world.loopLimit = LOOP_LIMIT;
       world.stepLimit = Long.MAX_VALUE;
     }
     Run.make(world, setUp);
     events += EVENTS_PER_STEP * (1 + world.steps.count()) + world.scheduler.events();
-    return failure.isLike(world.failure) && world.length() <= rival.length() ? world : null;
+    return failure.isLike(world.failure) && world.length() <= best.length() ? world : null;
   }
 
   private World<S, M> repeat(Choices choices) {

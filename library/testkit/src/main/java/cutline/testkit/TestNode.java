@@ -57,7 +57,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
   /** The latest driver, which may have crashed; {@code null} before the first start. */
   @Nullable VirtualDriver<S, M, A> latest;
 
-  /** Whether this is a newcomer that hasn't been connected to all its peers yet. */
+  /** Whether this is a joining node that hasn't been connected to all its peers yet. */
   boolean hasNewStore;
 
   private Status status;
@@ -67,12 +67,12 @@ public final class TestNode<S, M, A extends Application<S, M>> {
   /** The answers that have become due while the node is paused. */
   private final List<Runnable> dueAnswers = new ArrayList<>();
 
-  TestNode(World<S, M> world, String name, Supplier<A> factory, boolean isNewcomer) {
+  TestNode(World<S, M> world, String name, Supplier<A> factory, boolean isJoining) {
     this.world = world;
     this.name = name;
     this.factory = factory;
-    hasNewStore = isNewcomer;
-    status = isNewcomer ? Status.DOWN : Status.STARTING;
+    hasNewStore = isJoining;
+    status = isJoining ? Status.DOWN : Status.STARTING;
   }
 
   /**

@@ -130,7 +130,9 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
             .allMatch(peer -> connected.contains(peer) == world.network.canConnect(name, peer));
   }
 
-  /** Returns {@code false} if this is a newcomer, and a peer is out of reach or doesn't list it. */
+  /**
+   * Returns {@code false} if this is a joining node, and a peer is out of reach or doesn't list it.
+   */
   boolean canMeetPeers() {
     return !owner.hasNewStore
         || peers.stream()
@@ -212,7 +214,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
     return World.result(result);
   }
 
-  /** Only a newcomer must wait for its peers, because the kit never loses or copies a store. */
+  /** Only a joining node must wait for its peers, because the kit never loses or copies a store. */
   private <T extends @Nullable Object> CompletableFuture<T> enqueue(
       Function<NodeAccess<S, M>, T> action) {
     return engine.call(owner.hasNewStore ? Need.CURRENT_STATE : Need.NOTHING, action);
@@ -229,7 +231,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
     });
   }
 
-  /** Notes the timers that the node got from a saved snapshot, rather than from a call. */
+  /** Records the timers that the node got from a saved snapshot, rather than from a call. */
   void noteTimers() {
     request(access -> List.copyOf(access.keyedState(DueTime.MAP, DueTime.class).values()))
         .forEach(due ->

@@ -29,7 +29,7 @@ final class VirtualNetwork {
 
   /**
    * After the first attempt, dialing waits until it can succeed. Otherwise, a day's outage would
-   * take 345,600 attempts. While a newcomer is waiting, there is one attempt after each change.
+   * take 345,600 attempts. While a joining node is waiting, there is one attempt after each change.
    */
   Transport transport(String from) {
     Set<String> dialed = new HashSet<>();
@@ -77,8 +77,8 @@ final class VirtualNetwork {
   }
 
   /**
-   * Returns whether a node is a newcomer that can't meet all its peers for now. It may depend on
-   * the other newcomers, so they all count as waiting if one does.
+   * Returns whether a node is a joining node that can't meet all its peers for now. It may depend
+   * on the other joining nodes, so they all count as waiting if one does.
    */
   boolean isWaiting(String node) {
     return world.node(node).hasNewStore

@@ -94,10 +94,12 @@ final class World<S, M> implements InstantSource {
     register(node);
   }
 
-  void grow(TestNode<S, M, ?> newcomer) {
+  void grow(TestNode<S, M, ?> joiningNode) {
     beginRequest();
-    register(newcomer);
-    log("growth", newcomer.name + " is added to the peers that each node gets at its next start");
+    register(joiningNode);
+    log(
+        "growth",
+        joiningNode.name + " is added to the peers that each node gets at its next start");
   }
 
   private void register(TestNode<S, M, ?> node) {

@@ -53,7 +53,7 @@ class GrowthTest {
   }
 
   @Test
-  void aNewcomerConfirmsNothingUntilItHasMetAllItsPeers() {
+  void aJoiningNodeConfirmsNothingUntilItHasMetAllItsPeers() {
     var c = system.grow("C", Actor::new);
     restart("CA");
     send(a, "C", "early");
@@ -90,7 +90,7 @@ class GrowthTest {
   }
 
   @Test
-  void callsThatWaitForANewcomerDoNotOverflowTheStack() {
+  void callsThatWaitForAJoiningNodeDoNotOverflowTheStack() {
     var c = system.grow("C", Actor::new);
     c.restart();
     for (int second = 0; second < 5_000; second++) {
@@ -101,7 +101,7 @@ class GrowthTest {
   }
 
   @Test
-  void anOldNodeKnowsTheNewcomerOnlyAfterItsRestart() {
+  void anOldNodeKnowsTheJoiningNodeOnlyAfterItsRestart() {
     system.grow("C", Actor::new);
     assertThatThrownBy(() -> send(a, "C", "x")).isInstanceOf(IllegalArgumentException.class);
   }
@@ -197,7 +197,7 @@ class GrowthTest {
   void aSeedChoosesTheMomentAndTheOrder(String shape) {
     String[] names = shape.split("\\+", 2);
     Set<Integer> moments = new HashSet<>();
-    Set<Boolean> isNewcomerFirst = new HashSet<>();
+    Set<Boolean> isJoiningNodeFirst = new HashSet<>();
     Summary summary =
         TestSystem.explore(
             Actor.CODEC,
@@ -235,7 +235,7 @@ class GrowthTest {
                   "the system has grown",
                   snapshot -> {
                     moments.add(requestsBefore.size());
-                    isNewcomerFirst.add(
+                    isJoiningNodeFirst.add(
                         seeded.steps().stream()
                             .dropWhile(step -> !step.contains("is added"))
                             .filter(step -> step.contains("starts with"))
@@ -247,7 +247,7 @@ class GrowthTest {
                   });
             });
     assertThat(moments).hasSizeGreaterThan(5);
-    assertThat(isNewcomerFirst).containsOnly(true, false);
+    assertThat(isJoiningNodeFirst).containsOnly(true, false);
     assertThat(summary.snapshotsWithMessages()).isPositive();
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kills branches that have no directories, crashes their server, and fails over to a standby. */
+/** Kills branches that have no directories, crashes their server, and fails over to a replica. */
 @Tag("endurance")
 class PostgresChaosIT {
 

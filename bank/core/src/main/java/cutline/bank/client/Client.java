@@ -115,7 +115,7 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Returns the clients that must still vouch for this one's store. Waits up to {@code timeout} for
+   * Returns the clients that must still verify this one's store. Waits up to {@code timeout} for
    * them, because after a start, they usually answer within moments.
    */
   public CompletableFuture<List<String>> awaitedPeers(Duration timeout) {

@@ -15,7 +15,7 @@ public sealed interface TransferRefusal {
   record InsufficientFunds(long balance, long amount) implements TransferRefusal {}
 
   /**
-   * The channel is full, a restore is in progress, or the peers haven't vouched for this process's
+   * The channel is full, a restore is in progress, or the peers haven't verified this process's
    * store.
    */
   record NotNow(String reason) implements TransferRefusal {}

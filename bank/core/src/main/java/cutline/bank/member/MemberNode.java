@@ -152,7 +152,10 @@ public final class MemberNode implements AutoCloseable {
     return engine.call(Need.NOTHING, question);
   }
 
-  /** Like {@link #call}, for anything that a user may rely on, so the peers must have vouched. */
+  /**
+   * Like {@link #call}, for anything that a user may rely on. It runs only once the peers have
+   * verified this process's store.
+   */
   public <T> CompletableFuture<T> request(Function<NodeAccess<BranchState, Transfer>, T> action) {
     return engine.call(Need.CURRENT_STATE, action);
   }

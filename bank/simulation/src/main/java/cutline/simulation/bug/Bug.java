@@ -49,7 +49,7 @@ public enum Bug {
   FAILURES_PUSH_OUT_CUTS,
   /** A restore erases a finished part whose decision hasn't arrived yet. */
   RESTORE_ERASES_UNDECIDED,
-  /** A new or copied store skips the peers that it can't reach, as if it were in its place. */
+  /** A new or copied store skips the peers that it can't reach, as if it hadn't moved. */
   MOVED_STORE_SKIPS_PEERS,
   /** Nobody checks which start a peer remembers, so only messages can show an old copy. */
   START_NOT_CHECKED;

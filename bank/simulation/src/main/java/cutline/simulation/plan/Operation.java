@@ -137,11 +137,11 @@ public sealed interface Operation {
   record Copy(@Millis long at, String process, boolean keepsOriginal) implements Operation {}
 
   /**
-   * At the end of the simulation, starts a process on a store that lacks its last start: an empty
-   * one, or a copy with every message. The time doesn't matter.
+   * At the end of the simulation, starts a process on a store that lacks its last incarnation: an
+   * empty one, or a copy with every message. The time doesn't matter.
    *
    * @param keepsOriginal whether the process also keeps running on its own store
-   * @param stopsPeers whether all witnesses are down
+   * @param stopsPeers whether all peers are down, so that none can report the store as stale
    */
   record WrongStore(
       @Millis long at, String process, boolean isEmpty, boolean keepsOriginal, boolean stopsPeers)

@@ -52,7 +52,8 @@ public final class Origin {
       StoredProcess.create(store, full, ChannelOrder.FIFO, part.orElse(empty));
       return;
     }
-    // Existing stores may have a digest of all founders, which a process that has joined doesn't
+    // Existing stores may have a digest of all initial members, which a process that has joined
+    // doesn't
     // know.
     boolean isSame =
         part.isEmpty()

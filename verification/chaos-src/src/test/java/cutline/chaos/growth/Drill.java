@@ -24,8 +24,8 @@ final class Drill {
 
   static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /** These names sort before, between and after the founders', which decides who dials. */
-  private static final List<String> NEWCOMERS = List.of("A", "C", "E", "Z");
+  /** These names sort before, between and after the initial members', which decides who dials. */
+  private static final List<String> JOINING_NODES = List.of("A", "C", "E", "Z");
 
   private record Taken(Path file, GlobalSnapshot<Long, Shard.Message> content, Period period) {}
 
@@ -54,7 +54,7 @@ final class Drill {
     run(
         List.of(Shard.HOME, "D"),
         () -> {
-          List<String> added = shuffled(NEWCOMERS).subList(0, 1);
+          List<String> added = shuffled(JOINING_NODES).subList(0, 1);
           rollOut(added, 0);
           return added;
         });
@@ -72,7 +72,7 @@ final class Drill {
           if (random.nextBoolean()) {
             restore();
           }
-          List<String> added = shuffled(NEWCOMERS).subList(0, 2);
+          List<String> added = shuffled(JOINING_NODES).subList(0, 2);
           if (random.nextInt(3) > 0) {
             rollOut(added, 2);
           } else {
@@ -84,12 +84,12 @@ final class Drill {
   }
 
   /** {@code growth} returns the names that it has added. */
-  private void run(List<String> founders, Callable<List<String>> growth) throws Exception {
-    members = founders;
+  private void run(List<String> initialMembers, Callable<List<String>> growth) throws Exception {
+    members = initialMembers;
     try {
       found();
       cluster.latest(Shard.HOME).insist("open");
-      loadFounders();
+      loadInitialMembers();
       List<String> added = growth.call();
       restore();
       awaitWorkOn(added);
@@ -120,15 +120,15 @@ final class Drill {
 
   private void found() throws Exception {
     cluster.useNewStores();
-    for (String founder : members) {
-      cluster.launch(founder, members, random.nextLong());
+    for (String member : members) {
+      cluster.launch(member, members, random.nextLong());
     }
     awaitCalls(members);
   }
 
-  private void loadFounders() throws IOException {
-    for (String founder : members) {
-      cluster.latest(founder).load();
+  private void loadInitialMembers() throws IOException {
+    for (String member : members) {
+      cluster.latest(member).load();
     }
   }
 
@@ -167,7 +167,7 @@ final class Drill {
     noteRestore(taken, System.nanoTime(), Outcome.DONE);
     cluster.hasStartFrom = true;
     found();
-    loadFounders();
+    loadInitialMembers();
     cluster.hasStartFrom = random.nextBoolean();
     note(cluster.hasStartFrom ? "startFrom, left over" : "startFrom, then removed", members);
   }
@@ -293,18 +293,18 @@ final class Drill {
   }
 
   /**
-   * Waits for a snapshot with money in flight, in which each newcomer has earned fees, and no
+   * Waits for a snapshot with money in flight, in which each joining node has earned fees, and no
    * account's timer is stuck.
    */
-  private void awaitWorkOn(List<String> newcomers) {
-    ShardProcess initiator = anyOf(newcomers);
+  private void awaitWorkOn(List<String> joiningNodes) {
+    ShardProcess initiator = anyOf(joiningNodes);
     long now = System.currentTimeMillis();
     until(
-        "a snapshot shows work on " + newcomers,
+        "a snapshot shows work on " + joiningNodes,
         () -> {
           var snapshot = snapshot(initiator).content();
           return !snapshot.inFlight().isEmpty()
-              && newcomers.stream()
+              && joiningNodes.stream()
                   .allMatch(name -> !snapshot.keyedState(name, "fees", Integer.class).isEmpty())
               && snapshot.states().keySet().stream()
                   .flatMap(name ->

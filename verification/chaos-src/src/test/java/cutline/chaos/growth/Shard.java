@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Shard implements Application<Long, Shard.Message> {
 
-  /** The founder that opens all accounts, and so knows where each has gone next. */
+  /** The initial member that opens all accounts, and so knows where each has gone next. */
   static final String HOME = "B";
 
   static final int ACCOUNTS = 10;

@@ -129,7 +129,7 @@ public final class ShardMain {
                 how -> say("call %s %d %d %s".formatted(id, start, System.nanoTime(), how)));
   }
 
-  /** The receiver may be a newcomer that isn't running yet. */
+  /** The receiver may be a joining node that isn't running yet. */
   private void move() {
     int choice = random.nextInt(Shard.ACCOUNTS);
     String to = others.get(random.nextInt(others.size()));

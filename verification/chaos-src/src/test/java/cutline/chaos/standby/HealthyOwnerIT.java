@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init") // JUnit starts the drill.
 class HealthyOwnerIT {
 
-  /** Longer than both the silence that deposes an owner, and a statement's timeout. */
+  /** Longer than both an owner's heartbeat timeout, and a statement's timeout. */
   private static final Duration OUTAGE = Duration.ofSeconds(15);
 
   private static Drill drill;

@@ -70,7 +70,7 @@ class StandbyIT {
     fault.strike(drill, node);
   }
 
-  /** The pooler's session with the server stays healthy, so only the pulse can tell. */
+  /** The pooler's session with the server stays healthy, so only the heartbeat can tell. */
   @Test
   @Tag("endurance")
   void aStandbyTakesOverFromAnOwnerThatVanishesBehindPgBouncer() throws Exception {
@@ -113,7 +113,7 @@ class StandbyIT {
   }
 
   @Test
-  void aStandbyThatCannotReadTheStateDeposesNobody() throws Exception {
+  void aStandbyThatCannotReadTheStateFencesNobody() throws Exception {
     TellerProcess owner = drill.owner("B");
     TellerProcess standby = loadingBeside(owner);
     standby.program().type("fail");
@@ -136,24 +136,24 @@ class StandbyIT {
     Drill.until(owner.id() + " commits", () -> owner.ask("fill 2").equals("done"));
   }
 
-  /** The processes on a machine may well share their mistake, and mustn't vouch for each other. */
+  /** The processes on a machine may well share their mistake, and mustn't verify each other. */
   @ParameterizedTest
   @ValueSource(strings = {"a", "c", "a_b_c"})
   void processesWithTheWrongSchemaConfirmNothing(String schema) throws Exception {
     drill.sql("CREATE SCHEMA " + schema);
     List<String> nodes = List.of(schema.toUpperCase(Locale.ROOT).split("_", -1));
     List<TellerProcess> owners = nodes.stream().map(drill::owner).toList();
-    List<TellerProcess> strays = new ArrayList<>();
+    List<TellerProcess> misconfigured = new ArrayList<>();
     for (String node : nodes) {
-      strays.add(drill.replaceStandbys(node, "-Dschema=" + schema));
+      misconfigured.add(drill.replaceStandbys(node, "-Dschema=" + schema));
     }
-    for (TellerProcess stray : strays.reversed()) {
-      Drill.until(stray.id() + " makes calls", () -> drill.calls(stray.id()).size() > 100);
+    for (TellerProcess process : misconfigured.reversed()) {
+      Drill.until(process.id() + " makes calls", () -> drill.calls(process.id()).size() > 100);
     }
-    for (TellerProcess stray : strays) {
-      assertThat(stray.ask("isUp")).isEqualTo("false");
-      stray.kill();
-      assertThat(drill.calls(stray.id()))
+    for (TellerProcess process : misconfigured) {
+      assertThat(process.ask("isUp")).isEqualTo("false");
+      process.kill();
+      assertThat(drill.calls(process.id()))
           .extracting(History.Call::outcome)
           .isSubsetOf("PEER_OFFLINE", "OUTDATED_STATE");
     }

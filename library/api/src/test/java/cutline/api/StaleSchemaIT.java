@@ -17,7 +17,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 @Tag("long")
 @SuppressWarnings("NullAway.Init") // JUnit starts the server.
-class CurrentSchemaIT extends CurrentStoreContract {
+class StaleSchemaIT extends StaleStoreContract {
 
   private static final AtomicInteger TESTS = new AtomicInteger();
   private static PostgresCluster server;
@@ -25,7 +25,7 @@ class CurrentSchemaIT extends CurrentStoreContract {
   private final String prefix = "test" + TESTS.incrementAndGet() + "_";
   private final PGSimpleDataSource source = new PGSimpleDataSource();
 
-  CurrentSchemaIT() {
+  StaleSchemaIT() {
     source.setUrl(server.jdbcUrl("bank", PostgresCluster.OWNER));
   }
 

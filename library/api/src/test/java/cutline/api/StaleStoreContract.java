@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * and the last is dialed, so most cases are tried with both. A store has a name, which is at first
  * its node's.
  */
-abstract class CurrentStoreContract {
+abstract class StaleStoreContract {
 
   static final class Wallet implements Application<Integer, Integer> {
     final AtomicInteger timers = new AtomicInteger();
@@ -150,8 +150,8 @@ abstract class CurrentStoreContract {
     eventually(() -> assertThat(balance(node(name)).join()).isEqualTo(dollars));
   }
 
-  /** On a busy machine, the request may give up before the witness has answered. */
-  private static String assertOutdated(
+  /** On a busy machine, the request may give up before the peer that remembers has answered. */
+  private static String assertStale(
       Node<Integer, Integer, Wallet> node, CompletableFuture<?> request) {
     assertThat(request).failsWithin(Nodes.TIMEOUT);
     eventually(() -> assertRefused(balance(node), Reason.OUTDATED_STATE, "its latest state"));
@@ -165,7 +165,7 @@ abstract class CurrentStoreContract {
 
   @ParameterizedTest
   @ValueSource(strings = {"A", "C"})
-  void aStoreInItsPlaceNeedsNoPeer(String name) throws Exception {
+  void aStoreThatHasNotMovedNeedsNoPeer(String name) throws Exception {
     startAll();
     stop("A", "B", "C");
     assertThat(pay(start(name, name), "B")).succeedsWithin(Nodes.TIMEOUT);
@@ -176,25 +176,25 @@ abstract class CurrentStoreContract {
 
   @ParameterizedTest
   @CsvSource({"A, C, empty", "C, A, empty", "A, C, copy", "C, A, copy"})
-  void aLostStoreOrAnOldCopyDoesNotPayWhileItsWitnessIsDown(
-      String name, String witness, String store) throws Exception {
+  void aLostStoreOrAnOldCopyDoesNotPayWhileThePeerThatRemembersIsDown(
+      String name, String payee, String store) throws Exception {
     startAll();
     stop(name, "B");
     copy(name, "copy");
-    pay(start(name, name), witness).join();
-    awaitBalance(witness, 200);
-    stop(name, witness);
+    pay(start(name, name), payee).join();
+    awaitBalance(payee, 200);
+    stop(name, payee);
 
     start("B", "B");
     var again = pay(start(name, store), "B");
     assertThat(balance(node("B")).join()).isEqualTo(100);
-    start(witness, witness);
-    assertOutdated(node(name), again);
+    start(payee, payee);
+    assertStale(node(name), again);
 
     start(name, name);
     meet();
     assertThat(node("B").snapshot(Nodes.TIMEOUT).join().states())
-        .isEqualTo(Map.of(name, 0, "B", 100, witness, 200));
+        .isEqualTo(Map.of(name, 0, "B", 100, payee, 200));
   }
 
   @ParameterizedTest
@@ -208,14 +208,14 @@ abstract class CurrentStoreContract {
     String refusal = "";
     for (int start = 0; start < 3; start++) {
       var copy = start(name, "copy");
-      refusal = assertOutdated(copy, balance(copy));
+      refusal = assertStale(copy, balance(copy));
     }
     stop(name);
     follow(refusal);
     start(name, "copy");
     awaitBalance(name, 100);
     var formerlyNewest = start(name, name);
-    assertOutdated(formerlyNewest, balance(formerlyNewest));
+    assertStale(formerlyNewest, balance(formerlyNewest));
   }
 
   @ParameterizedTest
@@ -227,7 +227,7 @@ abstract class CurrentStoreContract {
     start(name, store.equals(name) ? "copy" : name);
     meet();
     var second = startSecond(name, store);
-    assertOutdated(second, pay(second, "B"));
+    assertStale(second, pay(second, "B"));
     pay(node(name), "B").join();
     awaitBalance("B", 200);
   }
@@ -259,7 +259,7 @@ abstract class CurrentStoreContract {
     pay(node(name), "B").join();
     awaitBalance("B", 200);
     var copy = start(name, "copy");
-    assertOutdated(copy, pay(copy, late));
+    assertStale(copy, pay(copy, late));
     assertThat(balance(node(late)).join()).isEqualTo(100);
   }
 
@@ -271,7 +271,7 @@ abstract class CurrentStoreContract {
     others.forEach(this::stop);
     pay(node(forgotten), "B").join();
     var b = start("B", "newb");
-    assertOutdated(b, balance(b));
+    assertStale(b, balance(b));
     stop(forgotten);
     start("A", "newa");
     start("C", "newc");
@@ -300,7 +300,7 @@ abstract class CurrentStoreContract {
     for (String name : NAMES) {
       wrong.add(startSecond(name, "wrong" + name));
     }
-    wrong.forEach(node -> assertOutdated(node, balance(node)));
+    wrong.forEach(node -> assertStale(node, balance(node)));
     stop("A", "B", "C");
     await()
         .during(Duration.ofSeconds(1))

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PlaceTest {
+class LocationFingerprintTest {
 
   @TempDir Path temp;
 
@@ -66,7 +66,7 @@ class PlaceTest {
   }
 
   @Test
-  void aNewStoreIsInItsPlaceOnlyOnceThatIsRecorded() throws Exception {
+  void aNewStoreCountsAsMovedUntilItsLocationIsRecorded() throws Exception {
     assertThat(isAtRecordedLocation()).isFalse();
     recordLocation();
     assertThat(isAtRecordedLocation()).isTrue();
@@ -74,7 +74,7 @@ class PlaceTest {
   }
 
   @Test
-  void deletingEveryKeyKeepsThePlace() throws Exception {
+  void deletingEveryKeyKeepsTheRecordedLocation() throws Exception {
     try (RocksDbStore store = open()) {
       store.recordLocation();
       Batch batch = new Batch();
@@ -89,7 +89,7 @@ class PlaceTest {
   /** A service manager may reset the directory's permissions at every start. */
   @ParameterizedTest
   @ValueSource(strings = {"chmod 755 A", "cp -a A copy", "mv A away; mv away A"})
-  void theOriginalKeepsItsPlace(String command) throws Exception {
+  void theOriginalHasNotMoved(String command) throws Exception {
     recordLocation();
     shell(command);
     assertThat(isAtRecordedLocation()).isTrue();
@@ -104,7 +104,7 @@ class PlaceTest {
         "tar -cf - -C copy . | tar -xf - -C A",
         "mv copy/*.log copy/CUTLINE.end A"
       })
-  void aCopyIsNotInItsPlace(String command) throws Exception {
+  void aCopyHasMoved(String command) throws Exception {
     recordLocation();
     shell("cp -a A copy; " + command);
     assertThat(isAtRecordedLocation()).isFalse();

@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-class CurrentDirectoryTest extends CurrentStoreContract {
+class StaleDirectoryTest extends StaleStoreContract {
 
   private final Path data;
 
-  CurrentDirectoryTest(@TempDir Path data) {
+  StaleDirectoryTest(@TempDir Path data) {
     this.data = data;
   }
 

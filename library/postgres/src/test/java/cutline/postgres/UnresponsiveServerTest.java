@@ -19,19 +19,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A driver may wait forever, so the store must give up by itself. */
-class SilentServerTest {
+class UnresponsiveServerTest {
 
   /**
    * Plays all of JDBC's interfaces for a session behind a pooler. One method waits until its
    * session is closed.
    */
   private static final class Driver implements InvocationHandler {
-    private final String silentMethod;
+    private final String hangingMethod;
     private final AtomicBoolean hasRow = new AtomicBoolean();
     private final AtomicInteger queries = new AtomicInteger();
 
-    Driver(String silentMethod) {
-      this.silentMethod = silentMethod;
+    Driver(String hangingMethod) {
+      this.hangingMethod = hangingMethod;
     }
 
     <T> T as(Class<T> type) {
@@ -42,7 +42,7 @@ class SilentServerTest {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments)
         throws SQLException {
-      if (method.getName().equals(silentMethod)) {
+      if (method.getName().equals(hangingMethod)) {
         awaitInterrupt();
       }
       return switch (method.getName()) {
@@ -72,12 +72,12 @@ class SilentServerTest {
   /** A pool makes the second client wait for its connection, and PgBouncer for its first answer. */
   @ParameterizedTest
   @ValueSource(strings = {"getConnection", "execute"})
-  void aSessionPoolerWithoutASecondSessionIsAccepted(String silentMethod) throws SQLException {
+  void aSessionPoolerWithoutASecondSessionIsAccepted(String hangingMethod) throws SQLException {
     Driver answering = new Driver("none");
-    DataSource silent = new Driver(silentMethod).as(DataSource.class);
+    DataSource unresponsive = new Driver(hangingMethod).as(DataSource.class);
     try (Session first = new Session(() -> false, new ServerWarnings(_ -> {}))) {
       first.connect(answering.as(DataSource.class), TIMEOUT);
-      assertTimeoutPreemptively(TIMEOUT, () -> Poolers.requireOwnSession(first, silent));
+      assertTimeoutPreemptively(TIMEOUT, () -> Poolers.requireOwnSession(first, unresponsive));
     }
     assertThat(answering.queries).as("one before the probe, and one after it").hasValue(2);
   }
@@ -85,10 +85,10 @@ class SilentServerTest {
   @Test
   @Tag("endurance")
   void aStartGivesUpConnectingAfterAMinute() {
-    DataSource silent = new Driver("getConnection").as(DataSource.class);
+    DataSource unresponsive = new Driver("getConnection").as(DataSource.class);
     String reason =
         assertTimeoutPreemptively(
-            TIMEOUT, () -> Databases.refusal(silent, Schema.named("public"), "A"));
+            TIMEOUT, () -> Databases.refusal(unresponsive, Schema.named("public"), "A"));
     assertThat(reason).contains("hasn't answered for 60 s");
   }
 }

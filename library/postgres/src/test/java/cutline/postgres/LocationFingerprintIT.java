@@ -24,7 +24,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 @SuppressWarnings("NullAway.Init") // JUnit starts the server.
 @Tag("long")
-class PlaceIT {
+class LocationFingerprintIT {
 
   private static final Schema LIVE = Schema.named("live");
   private static final String RELOAD_ROWS =
@@ -92,7 +92,7 @@ class PlaceIT {
   }
 
   @Test
-  void aNewStoreIsInItsPlaceOnlyOnceThatIsRecorded() throws Exception {
+  void aNewStoreCountsAsMovedUntilItsLocationIsRecorded() throws Exception {
     assertThat(isAtRecordedLocation()).isFalse();
     recordLocation();
     assertThat(isAtRecordedLocation()).isTrue();
@@ -100,7 +100,7 @@ class PlaceIT {
   }
 
   @Test
-  void maintenanceAndACrashOfTheServerKeepThePlace() throws Exception {
+  void maintenanceAndACrashOfTheServerDoNotMoveTheStore() throws Exception {
     recordLocation();
     sql(server, "VACUUM (FULL, FREEZE) live.cutline_entry, live.cutline_member");
     server.kill();
@@ -110,7 +110,7 @@ class PlaceIT {
 
   @ParameterizedTest
   @ValueSource(strings = {RELOAD_ROWS, RELOAD_TABLES})
-  void aReloadedStoreIsNotInItsPlace(String reload) throws Exception {
+  void aReloadedStoreHasMoved(String reload) throws Exception {
     recordLocation();
     sql(server, reload);
     assertThat(isAtRecordedLocation()).isFalse();
@@ -120,7 +120,7 @@ class PlaceIT {
   }
 
   @Test
-  void aCopyOfTheDatabaseIsNotInItsPlace() throws Exception {
+  void aCopyOfTheDatabaseHasMoved() throws Exception {
     recordLocation();
     server.execute("CREATE DATABASE copy TEMPLATE bank OWNER app");
     source.setDatabaseName("copy");
@@ -128,7 +128,7 @@ class PlaceIT {
   }
 
   @Test
-  void aStoreWithoutARecordGetsItsPlaceWithTheClaim() throws Exception {
+  void aStoreWithoutARecordedLocationGetsOneWithTheClaim() throws Exception {
     sql(server, "DELETE FROM live.cutline_entry WHERE key <> 'a'");
     try (Store store = openWithoutClaim()) {
       assertThat(store.isAtRecordedLocation()).isTrue();
