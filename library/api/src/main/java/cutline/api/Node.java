@@ -199,10 +199,10 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /**
    * Returns the ids of the snapshots that this node can {@link #restore}, sorted by initiator and
    * then from oldest to newest. A node keeps the last 16 complete snapshots of each initiator. If
-   * it has keyed state, it keeps the last 16 complete snapshots of all initiators together, or
-   * fewer, even none, if more than 100,000 keys are added and removed again between two of them. A
-   * restore is refused if another node no longer keeps the snapshot. After a restore, a node may
-   * list a snapshot only once it has reconnected to that snapshot's initiator.
+   * it has keyed state or timers, it keeps the last 16 complete snapshots of all initiators
+   * together, or fewer, even none, if more than 100,000 keys are added and removed again between
+   * two of them. A restore is refused if another node no longer keeps the snapshot. After a
+   * restore, a node may list a snapshot only once it has reconnected to that snapshot's initiator.
    */
   public CompletableFuture<List<String>> restorable() {
     return requests.read(access -> access.restorable().stream().map(TaggedId::toString).toList());
