@@ -74,15 +74,41 @@ class ExtensionsIT {
     assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
   }
 
-  @Test
-  void onlyTheRowsThatAScriptHasWrittenMayBeMissing() throws Exception {
+  private void requirePostgis() throws Exception {
     Prerequisite.require(
         servers.inSource(OWNER, "SELECT name FROM pg_available_extensions").contains("postgis"),
         "postgresql-postgis");
-    servers.inSource(SUPERUSER, "CREATE EXTENSION postgis_tiger_geocoder CASCADE");
+  }
+
+  @Test
+  void postgisNeedsNothingUntilATableHasOtherRows() throws Exception {
+    requirePostgis();
+    servers.inSource(
+        SUPERUSER,
+        """
+        CREATE EXTENSION postgis_tiger_geocoder CASCADE; CREATE EXTENSION postgis_topology;
+        CREATE EXTENSION postgis_raster; CREATE EXTENSION address_standardizer_data_us
+        """);
     assertThat(check()).isEmpty();
 
-    servers.inSource(SUPERUSER, "INSERT INTO tiger.loader_platform (os) VALUES ('mine')");
+    servers.inSource(
+        SUPERUSER,
+        """
+        BEGIN; DROP EXTENSION postgis_tiger_geocoder; CREATE EXTENSION postgis_tiger_geocoder;
+        INSERT INTO tiger.zip_lookup_base (zip) VALUES ('02134'); COMMIT
+        """);
+    assertThat(check()).singleElement().asString().contains(": table tiger.zip_lookup_base. ");
+  }
+
+  @Test
+  void rowsFromTheTransactionThatCreatedTheExtensionCanBeSaved() throws Exception {
+    requirePostgis();
+    servers.inSource(
+        SUPERUSER,
+        """
+        BEGIN; CREATE EXTENSION postgis_tiger_geocoder CASCADE;
+        INSERT INTO tiger.loader_platform (os) VALUES ('mine'); COMMIT
+        """);
     assertThat(TwoServers.reasons(servers::take))
         .singleElement()
         .asString()

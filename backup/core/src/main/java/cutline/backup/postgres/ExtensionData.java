@@ -20,8 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
  * others again.
  *
  * @param omissions the data that would be lost, and how to save it
- * @param leftOut names that data for a backup's summary, and also the rows that only seem to come
- *     from a script
+ * @param leftOut names that data for a backup's summary
  */
 public record ExtensionData(List<BackupException> omissions, List<String> leftOut) {
 
@@ -44,17 +43,9 @@ public record ExtensionData(List<BackupException> omissions, List<String> leftOu
           """,
           Pattern.COMMENTS);
 
-  /**
-   * PostGIS fills this table, but users may add rows. After {@code pg_upgrade}, nothing tells the
-   * two apart, and the table must not make every backup fail.
-   */
-  private static final String TIGER_PLATFORMS = "tiger.loader_platform";
-
-  private enum Content {
-    NOTHING,
-    FROM_SCRIPT,
-    LOST
-  }
+  /** PostGIS writes two rows of this table, also in each of its updates. Users may add others. */
+  private static final Map<String, String> USERS_ROWS =
+      Map.of("tiger.loader_platform", "os NOT IN ('sh', 'windows')");
 
   /** Call this in a transaction. It keeps no locks, because a dump doesn't lock these tables. */
   public static ExtensionData read(Session session, Exclusions declared) throws BackupException {
@@ -72,15 +63,10 @@ public record ExtensionData(List<BackupException> omissions, List<String> leftOu
     List<String> leftOut = new ArrayList<>();
     session.execute("SAVEPOINT unlocked; SET LOCAL lock_timeout = '5s'");
     for (Row row : relations) {
-      String name = "the data of %s in %s".formatted(name(row), database.name());
-      switch (content(session, row)) {
-        case NOTHING -> {}
-        case FROM_SCRIPT -> leftOut.add(name + " (its extension should fill it again)");
-        case LOST -> {
-          leftOut.add(name);
-          if (!declared.hasTable(row.text("nspname"), row.text("relname"))) {
-            lost.computeIfAbsent(row.text("extension"), _ -> new ArrayList<>()).add(row);
-          }
+      if (isLost(session, row)) {
+        leftOut.add("the data of %s in %s".formatted(name(row), database.name()));
+        if (!declared.hasTable(row.text("nspname"), row.text("relname"))) {
+          lost.computeIfAbsent(row.text("extension"), _ -> new ArrayList<>()).add(row);
         }
       }
     }
@@ -89,32 +75,31 @@ public record ExtensionData(List<BackupException> omissions, List<String> leftOu
         lost.values().stream().map(rows -> database.refused(explain(rows))).toList(), leftOut);
   }
 
-  private static Content content(Session session, Row relation) throws BackupException {
+  /**
+   * Nothing tells a script's rows from a user's, because a migration may write both in one
+   * transaction. So every row counts, unless we know that the script writes it again.
+   */
+  private static boolean isLost(Session session, Row relation) throws BackupException {
     if (relation.is("is_added")) {
-      return Content.LOST; // Even if it is empty, no script would create it again.
+      return true; // Even if it is empty, no script would create it again.
     }
     String oid = relation.text("oid");
     if (relation.text("type").equals("sequence")) {
-      boolean isUnused =
-          relation.is("is_readable")
-              && session.is("pg_sequence_last_value(%s) IS NULL".formatted(oid));
-      return isUnused ? Content.NOTHING : Content.LOST;
+      return !relation.is("is_readable")
+          || session.is("pg_sequence_last_value(%s) IS NOT NULL".formatted(oid));
     }
     if (!session.is("pg_relation_size(%s) > 0".formatted(oid))) {
-      return Content.NOTHING;
-    }
-    if (!relation.is("is_traceable") && plainName(relation).equals(TIGER_PLATFORMS)) {
-      return Content.FROM_SCRIPT;
+      return false;
     }
     // Planning a query calls the functions in the table's indexes. If an ordinary role owns the
     // table, its code would run with our privileges.
     if (!relation.is("is_readable") || !relation.is("is_trusted")) {
-      return Content.LOST;
+      return true;
     }
-    String hasOtherRows =
-        "EXISTS (SELECT FROM ONLY %s WHERE xmin <> ALL ('{%s}'::xid[]))"
-            .formatted(relation.text("identity"), relation.text("scripts"));
-    return session.is(hasOtherRows) ? Content.LOST : Content.FROM_SCRIPT;
+    return session.is(
+        "EXISTS (SELECT FROM ONLY %s WHERE %s)"
+            .formatted(
+                relation.text("identity"), USERS_ROWS.getOrDefault(plainName(relation), "true")));
   }
 
   /**

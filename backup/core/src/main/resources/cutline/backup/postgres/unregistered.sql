@@ -8,8 +8,6 @@ WITH members AS (
   FROM pg_depend m WHERE deptype = 'e'
 ), extensions AS MATERIALIZED (
   SELECT e.oid, extname, coalesce(extconfig, '{}') AS registered,
-    concat_ws(',', e.xmin, (SELECT string_agg(DISTINCT transaction::text, ',')
-      FROM members WHERE extension = e.oid AND is_scripted)) AS scripts,
     -- pg_upgrade creates an extension without its script, and then adds each member.
     EXISTS (SELECT FROM members JOIN pg_depend d ON d.xmin = transaction
       WHERE extension = e.oid AND is_scripted AND (d.classid, d.objid) = (e.tableoid, e.oid))
@@ -18,8 +16,7 @@ WITH members AS (
 )
 SELECT c.tableoid || ' ' || c.oid AS key, c.oid, c.oid::regclass AS identity, nspname, relname,
   CASE relkind WHEN 'S' THEN 'sequence' ELSE 'table' END AS type,
-  quote_ident(extname) AS extension, scripts, is_traceable,
-  is_traceable AND NOT is_scripted AS is_added,
+  quote_ident(extname) AS extension, is_traceable AND NOT is_scripted AS is_added,
   has_table_privilege(c.oid, 'SELECT') AND has_schema_privilege(n.oid, 'USAGE')
     AND NOT row_security_active(c.oid) AS is_readable,
   (SELECT rolsuper FROM pg_roles WHERE oid = relowner) AS is_trusted
