@@ -150,6 +150,25 @@ class ContinuedRestoreIT {
   }
 
   @Test
+  void everyOtherCharacterOfPlainXmlCounts() throws Exception {
+    servers.inSource(
+        OWNER,
+        """
+        CREATE DOMAIN document AS xml; CREATE DOMAIN signed AS document;
+        CREATE TABLE a AS SELECT '<p>C:\\a</p>'::xml AS body;
+        CREATE TABLE b AS SELECT '<p>"a"</p>'::document AS body;
+        CREATE TABLE c AS SELECT E'<p>a,\\nb</p>'::signed AS body
+        """);
+    Backup backup = servers.take();
+    servers.restoreAlmost(backup);
+    servers.inTarget(
+        OWNER,
+        "UPDATE a SET body = '<p>C:a</p>'; UPDATE b SET body = '<p>a</p>'; UPDATE c SET body = '<p>a,b</p>'");
+    assertThat(servers.refusals(backup, SUPERUSER).getFirst())
+        .contains("table public.a", "table public.b", "table public.c");
+  }
+
+  @Test
   void keepsADatabaseThatOnlyPrintsOrOrdersItsRowsDifferently() throws Exception {
     servers.source.execute("DROP DATABASE shop");
     servers.source.execute(

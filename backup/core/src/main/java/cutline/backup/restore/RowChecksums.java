@@ -9,7 +9,6 @@ import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,7 +30,16 @@ final class RowChecksums {
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
 
-  private final Set<String> xmlColumns;
+  /** What a column's type has to do with {@code xml}. */
+  enum Xml {
+    NONE,
+    /** It is {@code xml}, or a domain over it. */
+    PLAIN,
+    /** It is an array or a composite type that contains {@code xml}. */
+    NESTED
+  }
+
+  private final Map<String, Xml> xmlColumns;
   private final Map<String, Long> sums = new LinkedHashMap<>();
   private final byte[] buffer = new byte[1 << 16];
   private InputStream script = InputStream.nullInputStream();
@@ -45,7 +53,7 @@ final class RowChecksums {
    * @param xmlColumns the columns whose types contain {@code xml}, each as in {@code
    *     "public"."invoice"."body"}
    */
-  RowChecksums(Set<String> xmlColumns) {
+  RowChecksums(Map<String, Xml> xmlColumns) {
     this.xmlColumns = xmlColumns;
   }
 
@@ -97,11 +105,14 @@ final class RowChecksums {
     long[] columns =
         names.stream().skip(2).mapToLong(name -> hash(FNV_OFFSET, name.getBytes(UTF_8))).toArray();
     String table = String.join(".", names.subList(0, 2));
-    List<Boolean> isXml =
-        names.stream().skip(2).map(name -> xmlColumns.contains(table + "." + name)).toList();
+    List<Xml> xml =
+        names.stream()
+            .skip(2)
+            .map(name -> xmlColumns.getOrDefault(table + "." + name, Xml.NONE))
+            .toList();
     long sum = 0;
     for (byte first = next(); !isEndOfRows(first); first = next()) {
-      sum += hashRow(first, columns, isXml);
+      sum += hashRow(first, columns, xml);
     }
     // If partitions are loaded through their parent, its name appears once for each of them.
     sums.merge("table " + table, sum, Long::sum);
@@ -113,13 +124,29 @@ final class RowChecksums {
   }
 
   /** Tabs and line breaks in values are escaped, so they always end a field. */
-  private long hashRow(byte first, long[] columns, List<Boolean> isXml) throws IOException {
+  private long hashRow(byte first, long[] columns, List<Xml> xml) throws IOException {
     long row = FNV_OFFSET;
     for (int i = 0; i < columns.length; i++) {
       byte next = i == 0 ? first : next();
-      row += mix(isXml.get(i) ? hashXml(columns[i], next) : hashField(columns[i], next));
+      long field =
+          switch (xml.get(i)) {
+            case NONE -> hashField(columns[i], next);
+            case PLAIN -> hashField(columns[i], skipLineBreaks(next));
+            case NESTED -> hashNestedXml(columns[i], next);
+          };
+      row += mix(field);
     }
     return mix(row);
+  }
+
+  /** Returns the first byte of a field after its leading line breaks. */
+  private byte skipLineBreaks(byte first) throws IOException {
+    byte next = first;
+    while (next == '\\' && hasNext() && buffer[position] == 'n') {
+      position++;
+      next = next();
+    }
+    return next;
   }
 
   private long hashField(long hash, byte first) throws IOException {
@@ -134,7 +161,7 @@ final class RowChecksums {
    * also puts the value in quotes, which an outer value escapes. So quotes and backslashes don't
    * count, either.
    */
-  private long hashXml(long hash, byte first) throws IOException {
+  private long hashNestedXml(long hash, byte first) throws IOException {
     boolean isAtStart = true;
     for (byte next = first; next != '\t' && next != '\n'; next = next()) {
       boolean isEscaped = next == '\\';

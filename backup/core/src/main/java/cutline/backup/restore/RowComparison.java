@@ -8,14 +8,18 @@ import cutline.backup.model.BackupException;
 import cutline.backup.model.Exclusions;
 import cutline.backup.postgres.DatabaseObject;
 import cutline.backup.postgres.Inventory;
+import cutline.backup.postgres.Row;
 import cutline.backup.postgres.Scope;
 import cutline.backup.postgres.Session;
 import cutline.backup.postgres.Sql;
+import cutline.backup.restore.RowChecksums.Xml;
 import cutline.backup.text.Words;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -41,10 +45,13 @@ record RowComparison(
       WHERE deptype = 'e' AND classid = 'pg_class'::regclass AND objid <> ALL (coalesce(extconfig, '{}'))
       """;
 
+  /** A domain has the output function of its base type. */
   private static final String XML_COLUMNS =
       """
-      SELECT format('"%s"."%s"."%s"', nspname, relname, attname)
+      SELECT format('"%s"."%s"."%s"', nspname, relname, attname) AS name,
+        typoutput = 'xml_out'::regproc AS is_plain
       FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
+        JOIN pg_type t ON t.oid = atttypid
       WHERE atttypid IN
       """
           + Sql.typesContaining("xml");
@@ -62,7 +69,10 @@ record RowComparison(
     Inventory present = Inventory.read(target);
     Set<DatabaseObject> skipped = skipped(present, excluded, heartbeats);
     boolean withLargeObjects = canReadLargeObjects();
-    Set<String> xmlColumns = Set.copyOf(target.texts(XML_COLUMNS));
+    Map<String, Xml> xmlColumns = new HashMap<>();
+    for (Row column : target.rows(XML_COLUMNS)) {
+      xmlColumns.put(column.text("name"), column.is("is_plain") ? Xml.PLAIN : Xml.NESTED);
+    }
     RowChecksums saved = new RowChecksums(xmlColumns);
     RowChecksums found = new RowChecksums(xmlColumns);
     Parallel.each(

@@ -8,7 +8,7 @@ import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RowChecksumsTest {
 
   private static RowChecksums read(String script) throws IOException {
-    RowChecksums sums = new RowChecksums(Set.of());
+    RowChecksums sums = new RowChecksums(Map.of());
     sums.read(new ByteArrayInputStream(script.getBytes(UTF_8)));
     return sums;
   }
