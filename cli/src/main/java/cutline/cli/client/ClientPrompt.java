@@ -177,7 +177,7 @@ final class ClientPrompt {
   }
 
   private void show(BankSnapshot snapshot, boolean json) {
-    archiver.keep(client.bank().id(), snapshot);
+    archiver.keep(client.bank(), snapshot);
     tally.add(snapshot);
     io.result(
         json ? SnapshotJson.line(snapshot) : String.join("\n", SnapshotText.ofClients(snapshot)));

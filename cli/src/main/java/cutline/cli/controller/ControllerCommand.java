@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -156,13 +157,13 @@ public final class ControllerCommand implements Callable<Integer> {
   /** Passes each snapshot to the archive and to the web page. */
   private final class Publisher implements ControllerRunner.Listener, AutoCloseable {
     private final SnapshotArchiver archiver = archiveOptions.archiver(System.err::println);
-    private String bankId = "";
+    private @Nullable BankDefinition bank;
     private @Nullable BankPage page;
 
     @Override
     public void started(BankDefinition bank)
         throws CommandException, ConfigurationException, UnavailableException {
-      bankId = bank.id();
+      this.bank = bank;
       page =
           BankPage.open(
               webOptions, tls, bank.address(), "branches", timeout, archiver, System.err::println);
@@ -170,7 +171,7 @@ public final class ControllerCommand implements Callable<Integer> {
 
     @Override
     public void snapshot(BankSnapshot snapshot) {
-      archiver.keep(bankId, snapshot);
+      archiver.keep(Objects.requireNonNull(bank), snapshot);
       if (page != null) {
         page.view().log().decided(snapshot);
       }

@@ -168,6 +168,6 @@ final class Demo implements BankCommands.Listener {
 
   void keep(BankSnapshot snapshot) {
     log.decided(snapshot);
-    archiver.keep(bank.definition().id(), snapshot);
+    archiver.keep(bank.definition(), snapshot);
   }
 }

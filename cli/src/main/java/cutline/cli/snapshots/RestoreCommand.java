@@ -85,7 +85,7 @@ final class RestoreCommand extends RunningBankCommand {
       printResult(archived, result, "--coordinator %s --request %s".formatted(member, requestId));
       BankSnapshot snapshot = SnapshotCommand.take(connection, member);
       System.out.println(SnapshotText.of(snapshot, json));
-      archiveOptions.archiver(System.err::println).keep(bank, snapshot);
+      archiveOptions.archiver(System.err::println).keep(remote.bank(), snapshot);
       SnapshotTally tally = new SnapshotTally();
       tally.add(snapshot);
       return tally.exitCode();

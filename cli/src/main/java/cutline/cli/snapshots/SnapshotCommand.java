@@ -63,7 +63,7 @@ public final class SnapshotCommand extends RunningBankCommand {
       for (int number = 1; number <= count && !System.out.checkError(); number++) {
         BankSnapshot snapshot = take(connection, initiator);
         System.out.println(SnapshotText.of(snapshot, json));
-        archiver.keep(remote.bank().id(), snapshot);
+        archiver.keep(remote.bank(), snapshot);
         tally.add(snapshot);
       }
     }

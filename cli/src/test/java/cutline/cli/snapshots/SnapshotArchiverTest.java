@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.bank.archive.SnapshotArchive;
 import cutline.bank.archive.SnapshotArchiver;
+import cutline.bank.config.BankDefinition;
+import cutline.bank.config.Member;
 import cutline.bank.domain.BankSnapshot;
+import cutline.bank.domain.DurationRange;
+import cutline.bank.domain.TrafficSettings;
 import cutline.cli.testing.Snapshots;
 import cutline.core.SnapshotStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SnapshotArchiverTest {
 
-  private static final String BANK = "aade64b1881ed4f364a2075f52bbedd4";
+  private static final List<Member> MEMBERS = List.of(new Member("A", "one", 1));
+  private static final TrafficSettings TRAFFIC =
+      TrafficSettings.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
+  private static final BankDefinition BANK = BankDefinition.ofBranches(4_000, MEMBERS, TRAFFIC);
 
   private final List<String> warnings = new ArrayList<>();
 

@@ -69,6 +69,15 @@ public final class SnapshotArchive {
    * oldest are deleted. Another bank's snapshots stay, because they may be all that is left of it.
    */
   public ArchiveName add(ArchivedSnapshot snapshot) throws IOException {
+    return add(snapshot, maxSnapshots);
+  }
+
+  /** Adds a snapshot, and deletes nothing. */
+  void addWithoutLimit(ArchivedSnapshot snapshot) throws IOException {
+    add(snapshot, Integer.MAX_VALUE);
+  }
+
+  private ArchiveName add(ArchivedSnapshot snapshot, int limit) throws IOException {
     PrivateFiles.createDirectories(directory);
     ArchiveName name = ArchiveName.of(snapshot);
     byte[] content = JsonChecksum.seal(snapshot.json());
@@ -81,7 +90,7 @@ public final class SnapshotArchive {
     long last = before.isEmpty() ? 0 : before.getLast().archivedAt();
     write(name.file(), content, Math.max(System.currentTimeMillis(), last + 1));
     List<Dated> own = before.stream().filter(each -> snapshot.bank().equals(each.bank())).toList();
-    for (Dated old : own.subList(0, Math.max(0, own.size() + 1 - maxSnapshots))) {
+    for (Dated old : own.subList(0, Math.max(0, own.size() + 1 - limit))) {
       if (!Files.exists(keepFile(old.name()))) {
         Files.deleteIfExists(directory.resolve(old.name().file()));
       }

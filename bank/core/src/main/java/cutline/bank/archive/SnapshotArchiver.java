@@ -1,5 +1,7 @@
 package cutline.bank.archive;
 
+import cutline.bank.config.BankDefinition;
+import cutline.bank.domain.Bank;
 import cutline.bank.domain.BankSnapshot;
 import cutline.runtime.files.FileErrors;
 import java.io.IOException;
@@ -25,16 +27,23 @@ public final class SnapshotArchiver {
   }
 
   /**
-   * Archives a snapshot of the bank with the id {@code bank}, if the snapshot is exact. If the same
-   * failure repeats, only the first causes a warning.
+   * Archives a snapshot of {@code bank}, if the snapshot is exact. If the same failure repeats,
+   * only the first causes a warning.
    */
-  public synchronized void keep(String bank, BankSnapshot snapshot) {
+  public synchronized void keep(BankDefinition bank, BankSnapshot snapshot) {
     if (archive == null || !snapshot.snapshot().isComplete() || snapshot.isInconsistent()) {
       return;
     }
     String failure = "";
     try {
-      archive.add(new ArchivedSnapshot(bank, snapshot));
+      ArchivedSnapshot archived = new ArchivedSnapshot(bank.id(), snapshot);
+      // All banks of clients from the same file have the same id. So none of them deletes old
+      // snapshots, which may be all that is left of an earlier bank.
+      if (bank.bank().mode() == Bank.Mode.CLIENTS) {
+        archive.addWithoutLimit(archived);
+      } else {
+        archive.add(archived);
+      }
     } catch (IOException e) {
       failure = FileErrors.text(e);
     }

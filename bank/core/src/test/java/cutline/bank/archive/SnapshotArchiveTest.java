@@ -290,6 +290,20 @@ class SnapshotArchiveTest {
   }
 
   @Test
+  void aBankOfClientsDeletesNothingBecauseAnEarlierOneMayHaveItsId() throws Exception {
+    TrafficSettings traffic = TrafficSettings.irregular(Duration.ZERO, DurationRange.NONE, 1, 1);
+    List<Member> members = List.of(new Member("1", "one", 1), new Member("2", "two", 2));
+    BankDefinition branches = BankDefinition.ofBranches(1_000, members, traffic);
+    SnapshotArchiver archiver = new SnapshotArchiver(archive(1), _ -> {});
+    for (int number = 1; number <= 2; number++) {
+      BankDefinition clients = BankDefinition.ofClients(members, List.of(500L, 500L), traffic);
+      archiver.keep(clients, Archived.of(clients.id(), "1", number).snapshot());
+      archiver.keep(branches, Archived.of(branches.id(), "A", number).snapshot());
+    }
+    assertThat(ids(archive())).containsExactly("1.1.1", "1.1.2", "A.1.2");
+  }
+
+  @Test
   void clockChangesDoNotDeleteNewSnapshots() throws Exception {
     add(archive(3), 1, 3);
     for (String file : files()) {

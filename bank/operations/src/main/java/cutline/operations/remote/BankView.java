@@ -61,7 +61,7 @@ public final class BankView implements AutoCloseable {
 
               @Override
               public void ended(BankSnapshot snapshot, Set<String> waitedFor) {
-                archiver.keep(bank.bank().id(), snapshot);
+                archiver.keep(bank.bank(), snapshot);
                 shown.decided(snapshot);
               }
             });
