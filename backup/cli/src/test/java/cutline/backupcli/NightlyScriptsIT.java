@@ -160,12 +160,17 @@ class NightlyScriptsIT {
             .formatted(future));
     assertThat(shell("! copy-off-site backups")).contains("only misdated ones");
     server.execute("UPDATE sale SET id = 42");
-    assertThat(take("")).contains(future + " was found with a date in the future");
+    assertThat(take("")).contains(future + " has a later date than the new backup");
     assertThat(directory.resolve(future).resolve("misdated.txt")).exists();
     assertThat(shell("cutline-backup list backups"))
         .containsSubsequence("min old)", future + " (misdated");
 
-    shell(shell("! copy-off-site backups").replaceFirst("(?s).* run: ", ""));
+    // The script can't tell which clock was wrong, so a ready command could delete the good copies.
+    String failure = shell("! copy-off-site backups");
+    assertThat(failure)
+        .containsPattern(" at [-0-9]{10} [:0-9]{8} UTC by this machine's clock")
+        .doesNotContain("forget");
+    shell("restic forget " + failure.replaceFirst("(?s).* (\\w+) 2099-01-01 00:00:00 UTC.*", "$1"));
     shell("copy-off-site backups; restic restore latest --target fetched");
     assertThat(shell("pg_restore --file=- fetched/shop.dump")).contains("\n42\n");
     script("check", "test $(psql -At service=shop -c 'TABLE sale') = 42");

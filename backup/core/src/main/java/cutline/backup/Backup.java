@@ -80,13 +80,13 @@ public record Backup(Path directory) {
       try (kafka;
           UnfinishedBackup unfinished = new UnfinishedBackup(parent)) {
         BackupRun run = new BackupRun(configuration, kafka, method, progress);
-        Path saved = unfinished.finish(run.saveTo(unfinished.backup()), key);
-        markMisdated(parent, progress);
+        Backup saved = new Backup(unfinished.finish(run.saveTo(unfinished.backup()), key));
+        saved.reviewDates(progress);
         if (!run.omissions().isEmpty()) {
-          progress.accept("Saved %s, but it is incomplete.".formatted(saved));
+          progress.accept("Saved %s, but it is incomplete.".formatted(saved.directory));
           BackupException.throwAll(run.omissions());
         }
-        return new Backup(saved);
+        return saved;
       } catch (IOException e) {
         throw BackupException.ofFile("the backup can't be saved in " + parent, e);
       } catch (KafkaException e) {
@@ -101,41 +101,42 @@ public record Backup(Path directory) {
     }
   }
 
-  /** A failure here must not hide that a backup was saved. */
-  private static void markMisdated(Path parent, Consumer<String> progress) {
+  /**
+   * Marks the backups beside this new one that are dated in the future, so that they don't become
+   * the newest when their dates pass. Our own clock may be the wrong one, so a mark lasts only
+   * until a new backup has a later date. A failure here must not hide that this backup was saved.
+   */
+  void reviewDates(Consumer<String> progress) {
     try {
-      for (Backup backup : list(parent)) {
-        if (backup.isMisdated()) {
-          String sentence =
-              "%s was found with a date in the future, so it never counts as the newest backup, and --keep spares it. Delete it when you no longer need it. If its date was right, correct this machine's clock, and delete its file %s."
-                  .formatted(backup.directory, MISDATED);
-          progress.accept(sentence);
-          backup.markMisdated();
+      for (Backup other : list(directory.resolveSibling(""))) {
+        Path mark = other.files().file(MISDATED);
+        if (other.id().compareTo(id()) < 0) {
+          Files.deleteIfExists(mark);
+        } else if (other.isMisdated()) {
+          progress.accept(
+              "%s has a later date than the new backup, so a clock was wrong then, or is wrong now. Until a new backup has a later date, it doesn't count as the newest, and --keep spares it."
+                  .formatted(other.directory));
+          if (Files.notExists(mark)) {
+            Files.writeString(
+                mark,
+                "The later backup %s has an earlier date.\n".formatted(id()),
+                CREATE_NEW,
+                SYNC);
+          }
         }
       }
+    } catch (IOException e) {
+      String what = "a backup's file %s can't be written or deleted".formatted(MISDATED);
+      progress.accept(String.valueOf(BackupException.ofFile(what, e).getMessage()));
     } catch (BackupException e) {
       progress.accept(String.valueOf(e.getMessage()));
     }
   }
 
-  private void markMisdated() throws BackupException {
-    try {
-      if (!Files.exists(files().file(MISDATED))) {
-        Files.writeString(
-            files().file(MISDATED),
-            "On %s, this backup's date was in the future.\n".formatted(Instant.now()),
-            CREATE_NEW,
-            SYNC);
-      }
-    } catch (IOException e) {
-      throw BackupException.ofFile(directory + " can't be marked as misdated", e);
-    }
-  }
-
   /**
-   * Says whether a clock was wrong: this backup's date is more than five minutes in the future, or
-   * was when a later backup was taken. Such a backup can be restored, but it would hide later ones
-   * if it counted as the newest.
+   * Says whether this backup's date is more than five minutes in the future, or was when a later
+   * backup was taken. It can be restored, but it would hide later backups if it counted as the
+   * newest. It stops being misdated when a new backup has a later date.
    *
    * @return {@code false} if the date is plausible, or can't be read
    */

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -236,6 +237,25 @@ class BackupDirectoryTest {
     assertThat(file).content().containsPattern("timestamp_seconds\\{.*} 7\n");
     assertThat(Backup.list(directory)).containsExactly(newest, future, marked);
     assertThat(write(9, "db").keep(1)).containsExactly(newest);
+  }
+
+  @Test
+  void aClockThatWasBehindDemotesGoodBackupsOnlyUntilTheNextOne() throws Exception {
+    Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
+    Backup good = write(tomorrow.getEpochSecond(), "db");
+    List<String> progress = new ArrayList<>();
+    write(1, "db").reviewDates(progress::add);
+    assertThat(progress)
+        .singleElement()
+        .asString()
+        .contains(good.directory() + " has a later date")
+        .doesNotContain("Delete");
+    assertThat(good.directory().resolve("misdated.txt")).exists();
+
+    write(2, "db").reviewDates(_ -> {});
+    assertThat(good.directory().resolve("misdated.txt")).exists();
+    write(tomorrow.getEpochSecond() + 1, "db").reviewDates(_ -> {});
+    assertThat(good.directory().resolve("misdated.txt")).doesNotExist();
   }
 
   @Test
