@@ -1,5 +1,6 @@
 package cutline.bank.archive;
 
+import cutline.bank.config.BankAddress;
 import cutline.bank.config.BankDefinition;
 import cutline.bank.domain.Bank;
 import cutline.bank.domain.BankSnapshot;
@@ -27,22 +28,33 @@ public final class SnapshotArchiver {
   }
 
   /**
-   * Archives a snapshot of {@code bank}, if the snapshot is exact. If the same failure repeats,
-   * only the first causes a warning.
+   * Archives a snapshot, if it is exact. A bank of branches then deletes its oldest ones. A bank of
+   * clients doesn't, because an earlier bank from the same file has the same id, and its snapshots
+   * may be all that is left of it.
    */
-  public synchronized void keep(BankDefinition bank, BankSnapshot snapshot) {
+  public void keep(BankDefinition bank, BankSnapshot snapshot) {
+    keep(bank.id(), snapshot, bank.bank().mode() == Bank.Mode.CONTROLLER);
+  }
+
+  /**
+   * Archives a snapshot, if it is exact. Deletes nothing, because this may be a bank of clients.
+   */
+  public void keep(BankAddress bank, BankSnapshot snapshot) {
+    keep(bank.id(), snapshot, false);
+  }
+
+  /** If the same failure repeats, only the first causes a warning. */
+  private synchronized void keep(String bank, BankSnapshot snapshot, boolean mayDelete) {
     if (archive == null || !snapshot.snapshot().isComplete() || snapshot.isInconsistent()) {
       return;
     }
     String failure = "";
     try {
-      ArchivedSnapshot archived = new ArchivedSnapshot(bank.id(), snapshot);
-      // All banks of clients from the same file have the same id. So none of them deletes old
-      // snapshots, which may be all that is left of an earlier bank.
-      if (bank.bank().mode() == Bank.Mode.CLIENTS) {
-        archive.addWithoutLimit(archived);
-      } else {
+      ArchivedSnapshot archived = new ArchivedSnapshot(bank, snapshot);
+      if (mayDelete) {
         archive.add(archived);
+      } else {
+        archive.addWithoutLimit(archived);
       }
     } catch (IOException e) {
       failure = FileErrors.text(e);

@@ -298,9 +298,10 @@ class SnapshotArchiveTest {
     for (int number = 1; number <= 2; number++) {
       BankDefinition clients = BankDefinition.ofClients(members, List.of(500L, 500L), traffic);
       archiver.keep(clients, Archived.of(clients.id(), "1", number).snapshot());
+      archiver.keep(clients.address(), Archived.of(clients.id(), "2", number).snapshot());
       archiver.keep(branches, Archived.of(branches.id(), "A", number).snapshot());
     }
-    assertThat(ids(archive())).containsExactly("1.1.1", "1.1.2", "A.1.2");
+    assertThat(ids(archive())).containsExactly("1.1.1", "2.1.1", "1.1.2", "2.1.2", "A.1.2");
   }
 
   @Test
