@@ -83,9 +83,15 @@ record PostgresUrl(String address, DataSource source, Schema schema) {
    */
   private static void chooseTls(PGSimpleDataSource source, Map<String, String> environment) {
     setDefault(source, PGProperty.CHANNEL_BINDING, variable(environment, "PGCHANNELBINDING"));
-    setDefault(source, PGProperty.SSL_ROOT_CERT, variable(environment, "PGSSLROOTCERT"));
+    String roots = variable(environment, "PGSSLROOTCERT");
+    if ("system".equals(roots) && !isSet(source, PGProperty.SSL_ROOT_CERT)) {
+      // For libpq, this word means the system's authorities. The driver would look for a file.
+      setDefault(source, PGProperty.SSL_FACTORY, "org.postgresql.ssl.DefaultJavaSSLFactory");
+    } else {
+      setDefault(source, PGProperty.SSL_ROOT_CERT, roots);
+    }
     // ssl=true is the driver's older word for verify-full, and any sslmode would override it.
-    if (isSet(source, PGProperty.SSL_MODE) || isSet(source, PGProperty.SSL)) {
+    if (isSet(source, PGProperty.SSL_MODE) || source.isSsl()) {
       return;
     }
     String mode = variable(environment, "PGSSLMODE");

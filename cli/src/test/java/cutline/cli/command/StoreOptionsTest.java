@@ -49,6 +49,7 @@ class StoreOptionsTest {
           db/bank                         | PGSSLMODE=verify-full    | verify-full | prefer
           db/bank?sslmode=disable         | PGSSLMODE=verify-full    | disable     | prefer
           db/bank?ssl=true                | PGSSLMODE=disable        |             | prefer
+          db/bank?ssl=false               | PGSSLMODE=               | require     | require
           db/bank?channelBinding=prefer   | PGCHANNELBINDING=require | require     | prefer
           db/bank                         | PGCHANNELBINDING=disable | require     | disable
           """)
@@ -58,6 +59,15 @@ class StoreOptionsTest {
     assertThat(PostgresUrl.parse("postgres://bank@" + url, Map.of(parts[0], parts[1])).source())
         .extracting("sslMode", "channelBinding")
         .containsExactly(mode, binding);
+  }
+
+  @Test
+  void theSystemsAuthoritiesAreJavas() throws Exception {
+    assertThat(
+            PostgresUrl.parse("postgres://bank@db/bank", Map.of("PGSSLROOTCERT", "system"))
+                .source())
+        .extracting("sslfactory", "sslRootCert")
+        .containsExactly("org.postgresql.ssl.DefaultJavaSSLFactory", null);
   }
 
   @Test
