@@ -81,7 +81,10 @@ public final class Hellos {
             .setEpoch(local.epoch())
             .setEpochAttempt(local.epochAttempt())
             .setOutdated(peers.staleReport() != null)
-            .setClaimed(context.store().isRemote() && context.store().isAtRecordedLocation())
+            .setClaimed(
+                context.config().isLibrary()
+                    && context.store().isRemote()
+                    && context.store().isAtRecordedLocation())
             .setBlank(local.isUninitialized())
             .addAllProcesses(context.config().isLibrary() ? context.topology().names() : List.of())
             .addAllComplete(restores.completeSnapshots());

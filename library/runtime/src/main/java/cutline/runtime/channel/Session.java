@@ -153,12 +153,7 @@ public final class Session implements Transport.Receiver {
   }
 
   public void greet(Hello hello) {
-    Hello.Builder whole = hello.toBuilder();
-    if (mailbox.heartbeats().isOn()) {
-      whole.setPulse(true);
-    } else {
-      whole.clearClaimed(); // Only the library's nodes have standby nodes.
-    }
+    Hello.Builder whole = hello.toBuilder().setPulse(mailbox.heartbeats().isOn());
     connection.send(List.of(Frame.newBuilder().setHello(whole).build().toByteArray()));
     hasSaidHello = true;
   }

@@ -207,7 +207,8 @@ public record StoredProcess(
     buffered.scan(
         StoreKey.PEER.key(),
         SavedPeer.parser(),
-        (key, peer) -> buffered.put(key, peer.toBuilder().clearOutdatedReason().build()));
+        (key, peer) ->
+            buffered.put(key, peer.toBuilder().clearOutdatedReason().clearStaleCause().build()));
     buffered.commit();
     restore(buffered, snapshot, epoch, attempt, incarnation, "");
   }
@@ -251,6 +252,7 @@ public record StoredProcess(
                     .setIncarnation(known.getIncarnation())
                     .setNonce(known.getNonce())
                     .setOutdatedReason(known.getOutdatedReason())
+                    .setStaleCause(known.getStaleCause())
                     .build()));
     String part = PartKey.prefix(snapshot);
     buffered.scan(

@@ -168,7 +168,7 @@ class InvariantsTest extends RestoreScene {
     "snapshots.initiator.undecided, 0, will decide",
     "transactions.undelivered.queues, 0, has a message",
     "transactions.undelivered.queues.0, 0, have queues",
-    "transactions.undelivered.lastPlace, -1, in order of arrival"
+    "transactions.undelivered.lastPosition, -1, in order of arrival"
   })
   void theExpensiveChecksFindHiddenDamage(String path, int change, String claim) throws Exception {
     b.close();

@@ -17,7 +17,10 @@ import cutline.runtime.listener.ProcessEvent;
 import cutline.runtime.listener.TaggedId;
 import cutline.runtime.network.DialFailure;
 import cutline.runtime.network.Transport;
+import cutline.runtime.process.BufferedStore;
 import cutline.runtime.process.SnapshotIds;
+import cutline.runtime.saved.SavedPeer;
+import cutline.runtime.saved.StaleCause;
 import cutline.runtime.store.Batch;
 import cutline.runtime.wire.CompleteSnapshot;
 import cutline.runtime.wire.Refusal;
@@ -294,5 +297,21 @@ class RestoredEpochTest extends RestoreScene {
         .setSnapshot(SnapshotIds.encode(id))
         .setTag(PlayedPeer.TAG)
         .build();
+  }
+
+  @Test
+  void aReportOfAStaleStoreKeepsItsCause() throws Exception {
+    SavedPeer reported =
+        SavedPeer.newBuilder()
+            .setOutdatedReason("in any words")
+            .setStaleCause(StaleCause.MISSING_INCARNATION)
+            .build();
+    BufferedStore store = new BufferedStore(a.store);
+    store.put("peer B", reported);
+    store.commit();
+
+    StoredProcess.restore(store, FIRST, 1, ATTEMPT, 0, "");
+
+    assertThat(store.get("peer B", SavedPeer.parser())).isEqualTo(reported);
   }
 }
