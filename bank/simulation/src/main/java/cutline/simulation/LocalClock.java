@@ -1,8 +1,8 @@
 package cutline.simulation;
 
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.NEVER;
 
-import cutline.runtime.time.Timed;
+import cutline.runtime.time.Deadlines;
 
 /** A process's monotonic clock, which may run faster than virtual time or stand still. */
 final class LocalClock {
@@ -22,8 +22,8 @@ final class LocalClock {
   }
 
   /**
-   * Returns the virtual time at which this clock shows {@code local}, or {@link Timed#NEVER} if it
-   * never does.
+   * Returns the virtual time at which this clock shows {@code local}, or {@link Deadlines#NEVER} if
+   * it never does.
    */
   long whenShows(long local) {
     if (local <= base) {

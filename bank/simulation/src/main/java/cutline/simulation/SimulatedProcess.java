@@ -1,6 +1,6 @@
 package cutline.simulation;
 
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import com.google.protobuf.ByteString;
 import cutline.core.Limits;

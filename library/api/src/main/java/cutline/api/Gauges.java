@@ -1,8 +1,8 @@
 package cutline.api;
 
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.NEVER;
 
-import cutline.runtime.time.Timed;
+import cutline.runtime.time.Deadlines;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -16,7 +16,8 @@ final class Gauges {
   volatile long lastSnapshot = System.nanoTime();
 
   /**
-   * When the earliest timer is due, in nanoseconds since 1970; {@link Timed#NEVER} if none is set.
+   * When the earliest timer is due, in nanoseconds since 1970; {@link Deadlines#NEVER} if none is
+   * set.
    */
   volatile long earliestTimer = NEVER;
 }

@@ -1,8 +1,8 @@
 package cutline.runtime;
 
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.NEVER;
 
-import cutline.runtime.time.Timed;
+import cutline.runtime.time.Deadlines;
 import java.util.Optional;
 
 /**
@@ -38,7 +38,7 @@ public interface EngineApplication<S, M> {
    */
   default void tick(long now, Sender<M> sender) {}
 
-  /** Returns when {@link #tick} must be called next; {@link Timed#NEVER} if it needn't be. */
+  /** Returns when {@link #tick} must be called next; {@link Deadlines#NEVER} if it needn't be. */
   default long nextTick() {
     return NEVER;
   }

@@ -1,6 +1,6 @@
 package cutline.testkit;
 
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.runtime.store.Batch;
 import cutline.runtime.store.Store;

@@ -1,6 +1,6 @@
 package cutline.bank.controller;
 
-import static cutline.runtime.time.Timed.AT_ONCE;
+import static cutline.runtime.time.Deadlines.AT_ONCE;
 
 import cutline.bank.config.BankAddress;
 import cutline.bank.config.ConfigurationException;

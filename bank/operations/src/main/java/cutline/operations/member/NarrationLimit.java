@@ -1,6 +1,6 @@
 package cutline.operations.member;
 
-import static cutline.runtime.time.Timed.AT_ONCE;
+import static cutline.runtime.time.Deadlines.AT_ONCE;
 
 import cutline.runtime.time.Ticker;
 import java.time.Duration;

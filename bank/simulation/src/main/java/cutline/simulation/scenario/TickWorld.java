@@ -1,6 +1,6 @@
 package cutline.simulation.scenario;
 
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.domain.BranchState;

@@ -1,6 +1,6 @@
 package cutline.runtime.application;
 
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
@@ -13,7 +13,7 @@ import cutline.runtime.process.NodeContext;
 import cutline.runtime.saved.SavedEventCount;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
-import cutline.runtime.time.Timed;
+import cutline.runtime.time.Deadlines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -74,7 +74,7 @@ public final class CommittedEventReporter<S, M> {
     return now < dueAt;
   }
 
-  /** Returns when the waiting events need a commit; {@link Timed#NEVER} if none is waiting. */
+  /** Returns when the waiting events need a commit; {@link Deadlines#NEVER} if none is waiting. */
   public long dueAt() {
     return dueAt;
   }

@@ -1,7 +1,7 @@
 package cutline.runtime.application;
 
-import static cutline.runtime.time.Timed.AT_ONCE;
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.AT_ONCE;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.runtime.process.NodeContext;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package cutline.runtime.application;
 
+import static cutline.runtime.time.Deadlines.AT_ONCE;
+import static cutline.runtime.time.Deadlines.NEVER;
+
 import cutline.runtime.DueTime;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.keyed.KeyedState;
@@ -10,7 +13,6 @@ import cutline.runtime.process.NodeContext;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
 import cutline.runtime.time.StepClock;
-import cutline.runtime.time.Timed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +29,7 @@ import java.util.function.BooleanSupplier;
  * poison}, and later processes block it. They can match a poison record only with a timer that is
  * in the store, so a timer never fires before it has been committed.
  */
-public final class TimerRunner<M> implements Timed {
+public final class TimerRunner<M> {
 
   private static final int MAX_PER_STEP = 1_000;
   private static final long RETRY_DELAY = Duration.ofSeconds(1).toNanos();
@@ -104,7 +106,6 @@ public final class TimerRunner<M> implements Timed {
     queue.unblock(timer);
   }
 
-  @Override
   public long dueAt(long now) {
     return Math.max(pause.earliestTimer(), nextTimer(now));
   }
@@ -134,7 +135,6 @@ public final class TimerRunner<M> implements Timed {
     return hasWaitedForCommit;
   }
 
-  @Override
   public void runDue(long now) {
     if (pause.earliestTimer() <= now) {
       hasWaitedForCommit = false;

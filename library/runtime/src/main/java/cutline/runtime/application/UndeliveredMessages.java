@@ -249,8 +249,9 @@ public final class UndeliveredMessages<M> {
    *
    * <p>A user's handler may have effects outside the process, so in the library, messages wait for
    * the start-up check, and for later steps if this one is out of time. {@link #deliverNext} then
-   * delivers them. The bank delivers them all at once, because its event {@code Resumed} reports
-   * the balance with them. That is safe even on a stale store: a transfer only changes the balance.
+   * delivers them. The bank delivers them at once, even before the check, because its event {@code
+   * Resumed} must report a balance that includes them. Its handler sends nothing, so a stale store
+   * can't spend money this way.
    */
   public void replay() {
     if (!loaded.isEmpty()) {

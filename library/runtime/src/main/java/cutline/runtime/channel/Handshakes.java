@@ -1,13 +1,13 @@
 package cutline.runtime.channel;
 
 import static cutline.runtime.Invariant.check;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.runtime.process.Incarnation;
 import cutline.runtime.process.IncarnationHistory;
 import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.store.Store;
-import cutline.runtime.time.Timed;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -54,13 +54,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code docs/internals/protocol.md#between-two-branches} has the rules on the wire.
  */
-public final class Handshakes implements Timed {
+public final class Handshakes {
 
   private final NodeContext<?, ?> context;
   private final LocalProcess local;
   private final PeerSet peers;
   private final Links links;
-  private final StartupCheck check;
+  private final StartupCheck startup;
   private final Hellos.Restores restores;
   private final IncarnationHistory history;
   private final Hellos hellos;
@@ -70,21 +70,20 @@ public final class Handshakes implements Timed {
       LocalProcess local,
       PeerSet peers,
       Links links,
-      StartupCheck check,
+      StartupCheck startup,
       Hellos.Restores restores)
       throws Store.StoreException {
     this.context = context;
     this.local = local;
     this.peers = peers;
     this.links = links;
-    this.check = check;
+    this.startup = startup;
     this.restores = restores;
     history = new IncarnationHistory(context, local);
-    hellos = new Hellos(context, local, peers, history, check, restores);
+    hellos = new Hellos(context, local, peers, history, restores);
   }
 
   /** Returns when there is a connection to make, or a hello to give up on. */
-  @Override
   public long dueAt(long now) {
     long next = NEVER;
     for (Peer peer : peers) {
@@ -106,7 +105,6 @@ public final class Handshakes implements Timed {
   }
 
   /** Gives up on overdue handshakes, and dials the peers for which that is due. */
-  @Override
   public void runDue(long now) {
     for (Peer peer : peers) {
       peer.link().giveUpIfOverdue(now);
@@ -120,8 +118,7 @@ public final class Handshakes implements Timed {
   /** Handles the start or the end of a connection. */
   public void handle(Mail.ConnectionEvent event, long now) {
     switch (event) {
-      case Mail.ConnectionEvent probe when probe.isProbe() ->
-          check.handle(probe, peers, hellos, now);
+      case Mail.ConnectionEvent probe when probe.isProbe() -> startup.handle(probe, hellos, now);
       case Mail.Connected(Session session, String name) -> {
         links.to(name).connected(session, now);
         hellos.send(session, hellos.to(name));
@@ -139,7 +136,7 @@ public final class Handshakes implements Timed {
 
   /** Reviews the start-up check, and continues the handshakes that were waiting for it. */
   public void advance(long now) {
-    check.review(peers);
+    startup.review(peers);
     for (Peer peer : peers) {
       Link.Offer offer = peer.link().offer();
       if (offer == null || peer.link().isAnswered() || !context.status().mayConnect()) {
@@ -184,10 +181,11 @@ public final class Handshakes implements Timed {
     local.connected();
     peers.heardOfProcesses(peer, offer.hello());
     peer.resumeWith(
-        new Incarnation(offer.hello().getIncarnation(), offer.hello().getNonce()), offer.heard());
+        new Incarnation(offer.hello().getIncarnation(), offer.hello().getNonce()),
+        offer.receivedByPeer());
     restores.connected(peer, offer.hello());
-    check.connected(peer);
-    check.review(peers);
+    startup.connected(peer);
+    startup.review(peers);
   }
 
   /** Handles a peer's hello. A valid one becomes an offer, which {@link #advance} takes up. */
@@ -198,7 +196,7 @@ public final class Handshakes implements Timed {
       session.close();
       return;
     }
-    Peer peer = hellos.admit(session, hello, now);
+    Peer peer = startup.admit(session, hello, hellos, now);
     if (peer == null) {
       return;
     }
@@ -223,15 +221,15 @@ public final class Handshakes implements Timed {
       case HelloVerdict.Refused(Refusal.Code code, String reason) ->
           hellos.refuseAndWarn(session, hello, Hellos.refusal(code, reason));
       case HelloVerdict.Stale(Peer.StaleReport report) -> {
-        check.stale(peer, report, peers, now);
+        startup.stale(peer, report, peers, now);
         hellos.refuse(session, Hellos.refusal(Refusal.Code.LOG_MISMATCH, report.reason()));
       }
       case HelloVerdict.Welcome unused when mustWait(peer) ->
           hellos.refuse(
               session, Hellos.refusal(Refusal.Code.NOT_READY, "a restore is in progress"));
-      case HelloVerdict.Welcome(SequenceSet heard) -> {
-        peer.link().offer(new Link.Offer(session, hello, heard));
-        check.verified(peer, hello, now);
+      case HelloVerdict.Welcome(SequenceSet receivedByPeer) -> {
+        peer.link().offer(new Link.Offer(session, hello, receivedByPeer));
+        startup.verified(peer, hello, now);
       }
     }
   }
@@ -240,7 +238,7 @@ public final class Handshakes implements Timed {
     Peer peer = talkingOn(session);
     session.close();
     if (peer != null) {
-      check.refused(peer, refusal, peers, now);
+      startup.refused(peer, refusal, peers, now);
     }
     hellos.reportRefusal(session, peer, refusal);
   }
@@ -249,7 +247,7 @@ public final class Handshakes implements Timed {
   private void closed(Session session, long now) {
     for (Peer peer : peers) {
       if (peer.link().closed(session, peer.name().equals(session.dialed()), now)) {
-        check.disconnected(peer, now);
+        startup.disconnected(peer, now);
         context.afterCommit(() -> context.listener().disconnected(peer.name()));
       }
     }

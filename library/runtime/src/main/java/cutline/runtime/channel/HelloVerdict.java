@@ -27,10 +27,10 @@ sealed interface HelloVerdict {
   }
 
   /**
-   * The peer's log matches this process's log. {@code heard} contains the numbers of the entries
-   * that the peer has received from this process.
+   * The peer's log matches this process's log. {@code receivedByPeer} contains the numbers of the
+   * entries that the peer has received from this process.
    */
-  record Welcome(SequenceSet heard) implements HelloVerdict {}
+  record Welcome(SequenceSet receivedByPeer) implements HelloVerdict {}
 
   /**
    * Compares the logs of two processes in the same epoch. Nothing leaves a process before its
@@ -39,36 +39,37 @@ sealed interface HelloVerdict {
    */
   static HelloVerdict on(Hello hello, Peer peer) {
     try {
-      SequenceSet heard = SequenceSet.of(hello.getReceived(), hello.getReceivedAbove());
-      if (peer.outbox().isOutOfOrder(heard)) {
+      SequenceSet receivedByPeer = SequenceSet.of(hello.getReceived(), hello.getReceivedAbove());
+      if (peer.outbox().isOutOfOrder(receivedByPeer)) {
         throw new MalformedException("it has gaps, although the channel is FIFO");
       }
-      return onLogs(hello, heard, peer);
+      return onLogs(hello, receivedByPeer, peer);
     } catch (MalformedException e) {
       return new Refused(Refusal.Code.LOG_MISMATCH, "its cursor is invalid: " + e.getMessage());
     }
   }
 
-  private static HelloVerdict onLogs(Hello hello, SequenceSet heard, Peer peer) {
+  private static HelloVerdict onLogs(Hello hello, SequenceSet receivedByPeer, Peer peer) {
     Outbox outbox = peer.outbox();
     SequenceSet received = peer.received();
-    boolean hasForgotten = outbox.hasAcknowledgedMoreThan(heard);
-    if (heard.highest() > outbox.loaded()) {
+    boolean hasForgotten = outbox.hasAcknowledgedMoreThan(receivedByPeer);
+    if (receivedByPeer.highest() > outbox.loaded()) {
       return Stale.lacksCommits(
           "%s has received %s entries, but was sent only %d"
-              .formatted(peer.name(), Long.toUnsignedString(heard.highest()), outbox.loaded()));
+              .formatted(
+                  peer.name(), Long.toUnsignedString(receivedByPeer.highest()), outbox.loaded()));
     } else if (hello.getAcknowledged() > received.highest()) {
       return Stale.lacksCommits(
           "%2$d entries from %1$s were acknowledged, but only %3$d were received"
               .formatted(peer.name(), hello.getAcknowledged(), received.highest()));
-    } else if (!hasForgotten && hello.getReceivedDigest() != outbox.digestOf(heard)) {
+    } else if (!hasForgotten && hello.getReceivedDigest() != outbox.digestOf(receivedByPeer)) {
       return Stale.lacksCommits(
           "%s has received entries that differ from those it was sent".formatted(peer.name()));
     } else if (hasForgotten) {
       return new Refused(
           Refusal.Code.OUTDATED,
           "%s has acknowledged %d entries, but now has only %d"
-              .formatted(peer.name(), outbox.acknowledged(), heard.upTo()));
+              .formatted(peer.name(), outbox.acknowledged(), receivedByPeer.upTo()));
     } else if (hello.getSent() < received.highest()) {
       return new Refused(
           Refusal.Code.OUTDATED,
@@ -79,7 +80,7 @@ sealed interface HelloVerdict {
           Refusal.Code.FENCED,
           "another incarnation of %s is known, and this one isn't later".formatted(peer.name()));
     }
-    return new Welcome(heard);
+    return new Welcome(receivedByPeer);
   }
 
   /**

@@ -45,7 +45,6 @@ public final class Hellos {
   private final LocalProcess local;
   private final PeerSet peers;
   private final IncarnationHistory history;
-  private final StartupCheck check;
   private final Restores restores;
 
   /**
@@ -59,13 +58,11 @@ public final class Hellos {
       LocalProcess local,
       PeerSet peers,
       IncarnationHistory history,
-      StartupCheck check,
       Restores restores) {
     this.context = context;
     this.local = local;
     this.peers = peers;
     this.history = history;
-    this.check = check;
     this.restores = restores;
   }
 
@@ -122,7 +119,7 @@ public final class Hellos {
     context.afterCommit(session::close);
   }
 
-  private Introduction introduction(Hello hello) {
+  Introduction introduction(Hello hello) {
     return new Introduction(context, local, hello, peerNamed(hello.getFrom()));
   }
 
@@ -141,7 +138,7 @@ public final class Hellos {
   }
 
   /** Returns the peer that has sent this hello. Refuses anybody else, and returns {@code null}. */
-  @Nullable Peer admit(Session session, Hello hello, long now) {
+  @Nullable Peer admit(Session session, Hello hello) {
     Introduction sender = introduction(hello);
     Peer peer = sender.peer();
     String reason = sender.whyRefused(session.dialed());
@@ -150,9 +147,6 @@ public final class Hellos {
         peers.heardOfProcesses(peer, hello);
       }
       return peer;
-    }
-    if (peer != null && sender.isOfOtherSystem()) {
-      check.sawOtherSystem(peer, now);
     }
     Refusal.Code code = sender.isUnlisted() ? Refusal.Code.NOT_A_PEER : Refusal.Code.WRONG_IDENTITY;
     refuseAndWarn(session, hello, refusal(code, reason).setOtherSystem(sender.isOfOtherSystem()));
@@ -183,6 +177,10 @@ public final class Hellos {
               .formatted(peer.name(), hello.getEpoch(), context.name(), local.epoch()));
     }
     return verdict;
+  }
+
+  PeerSet peers() {
+    return peers;
   }
 
   void learnOfRestore(Hello hello) {

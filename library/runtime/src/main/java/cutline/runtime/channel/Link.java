@@ -1,8 +1,8 @@
 package cutline.runtime.channel;
 
 import static cutline.runtime.Invariant.check;
-import static cutline.runtime.time.Timed.AT_ONCE;
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.AT_ONCE;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.runtime.wire.Hello;
 import java.time.Duration;
@@ -40,9 +40,10 @@ public final class Link {
 
   /**
    * A connection on which the peer has said hello, but whose handshake isn't complete yet. {@code
-   * heard} contains the numbers of the entries that the peer has received from this process.
+   * receivedByPeer} contains the numbers of the entries that the peer has received from this
+   * process.
    */
-  record Offer(Session session, Hello hello, SequenceSet heard) {}
+  record Offer(Session session, Hello hello, SequenceSet receivedByPeer) {}
 
   private sealed interface State {}
 

@@ -1,7 +1,7 @@
 package cutline.runtime.channel;
 
 import static cutline.runtime.Invariant.check;
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.core.ChannelOrder;
 import cutline.runtime.ChannelLimits;

@@ -1,6 +1,6 @@
 package cutline.runtime.channel;
 
-import static cutline.runtime.time.Timed.AT_ONCE;
+import static cutline.runtime.time.Deadlines.AT_ONCE;
 
 import cutline.runtime.wire.Entry;
 

@@ -3,8 +3,8 @@ package cutline.runtime.channel;
 import static cutline.runtime.Invariant.check;
 import static cutline.runtime.saved.StaleCause.MISSING_COMMITS;
 import static cutline.runtime.saved.StaleCause.MISSING_INCARNATION;
-import static cutline.runtime.time.Timed.AT_ONCE;
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.AT_ONCE;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
@@ -19,7 +19,7 @@ import cutline.runtime.saved.SavedPeerOrBuilder;
 import cutline.runtime.saved.StaleCause;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
-import cutline.runtime.time.Timed;
+import cutline.runtime.time.Deadlines;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
@@ -141,8 +141,8 @@ public final class Peer {
   private boolean changed;
 
   /**
-   * When to acknowledge the {@link #received} entries; {@link Timed#NEVER} if all of them have been
-   * acknowledged.
+   * When to acknowledge the {@link #received} entries; {@link Deadlines#NEVER} if all of them have
+   * been acknowledged.
    */
   private long acknowledgeBy = NEVER;
 
@@ -325,6 +325,20 @@ public final class Peer {
       saved.setIncarnation(incarnation.counter()).setNonce(incarnation.nonce());
     }
     store.put(StoreKey.PEER.key(name), saved.build());
+  }
+
+  /**
+   * Returns what is left of a stored peer after a restore, which empties the channels. The peer's
+   * newest incarnation stays, so that earlier ones can't connect again. So does its report that our
+   * store is stale, because a restore doesn't make an old copy any newer.
+   */
+  public static SavedPeer afterRestore(SavedPeer saved) {
+    return SavedPeer.newBuilder()
+        .setIncarnation(saved.getIncarnation())
+        .setNonce(saved.getNonce())
+        .setOutdatedReason(saved.getOutdatedReason())
+        .setStaleCause(saved.getStaleCause())
+        .build();
   }
 
   void committed() {
@@ -521,16 +535,16 @@ public final class Peer {
   }
 
   /**
-   * Continues on a new connection. {@code heard} contains the numbers of the entries that the peer
-   * has received from this process.
+   * Continues on a new connection. {@code receivedByPeer} contains the numbers of the entries that
+   * the peer has received from this process.
    */
-  void resumeWith(Incarnation current, SequenceSet heard) {
+  void resumeWith(Incarnation current, SequenceSet receivedByPeer) {
     changed |= !current.equals(incarnation);
     incarnation = current;
     unlogged.clear();
     hasReportedStop = false;
     pressure.reported(Acknowledgement.getDefaultInstance(), 0);
-    outbox.resume(heard);
+    outbox.resume(receivedByPeer);
   }
 
   /**

@@ -1,7 +1,7 @@
 package cutline.runtime.channel;
 
 import static cutline.runtime.Invariant.check;
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.core.SnapshotMachine;
 import cutline.runtime.encoding.Untrusted;

@@ -1,6 +1,6 @@
 package cutline.runtime.channel;
 
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.runtime.NodeConfig;
 import cutline.runtime.encoding.Untrusted;
@@ -254,6 +254,20 @@ public final class StartupCheck {
 
   // What the peers say, in answer to a probe or in a handshake.
 
+  /**
+   * Returns the peer that has sent this hello, or refuses the sender and returns {@code null}. If
+   * the sender has a peer's name, but belongs to another system, this process stops running.
+   */
+  @Nullable Peer admit(Session session, Hello hello, Hellos hellos, long now) {
+    Peer admitted = hellos.admit(session, hello);
+    Introduction sender = hellos.introduction(hello);
+    Peer named = sender.peer();
+    if (admitted == null && named != null && sender.isOfOtherSystem()) {
+      sawOtherSystem(named, now);
+    }
+    return admitted;
+  }
+
   /** Handles a hello that shows nothing wrong with either store. */
   void verified(Peer peer, Hello hello, long now) {
     // This peer may have reported our store as stale. Clear that report only if its hello says
@@ -328,7 +342,7 @@ public final class StartupCheck {
   }
 
   /** Remembers that a process of another system runs under this peer's name. */
-  void sawOtherSystem(Peer peer, long now) {
+  private void sawOtherSystem(Peer peer, long now) {
     if (!peer.isConnected()) {
       probe(peer.name()).hasOtherSystem = true;
       probe(peer.name()).otherSystemSeen = now;
@@ -347,7 +361,7 @@ public final class StartupCheck {
   // Sending probes, and answering them.
 
   /** Returns when there is a probe to send, or one to give up on. */
-  public long nextProbe(PeerSet peers) {
+  public long probeDueAt(PeerSet peers) {
     long next = NEVER;
     for (Probe probe : probes.values()) {
       next = Math.min(next, Math.min(probe.link.helloDeadline(), probe.dueAt(peers)));
@@ -370,7 +384,8 @@ public final class StartupCheck {
   }
 
   /** Handles an event on the connection of a probe, whichever side has sent it. */
-  void handle(Mail.ConnectionEvent event, PeerSet peers, Hellos hellos, long now) {
+  void handle(Mail.ConnectionEvent event, Hellos hellos, long now) {
+    PeerSet peers = hellos.peers();
     switch (event) {
       case Mail.Connected(Session session, String peer) -> {
         probe(peer).link.connected(session, now);
@@ -378,13 +393,13 @@ public final class StartupCheck {
         hellos.send(session, hellos.to(peer).setQuestion(true));
       }
       case Mail.DialFailed failed ->
-          dialFailed(probe(failed.peer()), failed.failure(), peers, hellos, now);
+          dialFailed(probe(failed.peer()), failed.failure(), hellos, now);
       case Mail.Greeted(Session session, Hello hello) -> {
         hellos.acceptInvitation(hello);
         if (session.dialed() == null) {
-          answer(session, hello, peers, hellos, now);
+          answer(session, hello, hellos, now);
         } else {
-          answered(session, hello, peers, hellos, now);
+          answered(session, hello, hellos, now);
         }
       }
       case Mail.Refused(Session session, Refusal refusal) -> {
@@ -409,30 +424,30 @@ public final class StartupCheck {
     }
   }
 
-  private void dialFailed(Probe probe, DialFailure why, PeerSet peers, Hellos hellos, long now) {
+  private void dialFailed(Probe probe, DialFailure why, Hellos hellos, long now) {
     probe.link.dialFailed(now);
     if (probe.isForDuplicate()) {
       probe.unreachable(now);
     } else if (!links.to(probe.name).hasHello()) {
       probe.unreachable(now);
-      hellos.reportUnreachable(peers.get(probe.name), why);
+      hellos.reportUnreachable(hellos.peers().get(probe.name), why);
     }
   }
 
   /** Judges the answer to a probe of ours. */
-  private void answered(Session session, Hello hello, PeerSet peers, Hellos hellos, long now) {
-    Peer peer = end(session, Answer.REFUSED, peers, now);
+  private void answered(Session session, Hello hello, Hellos hellos, long now) {
+    Peer peer = end(session, Answer.REFUSED, hellos.peers(), now);
     if (peer == null) {
       return;
     }
     Probe probe = probe(peer.name());
-    if (hellos.admit(session, hello, now) == null) {
+    if (admit(session, hello, hellos, now) == null) {
       Answer answer = peer.isJoining() ? Answer.ABSENT : Answer.REFUSED;
       probe.heard(answer, "another process has its address", now);
       return;
     }
     switch (hellos.judge(peer, hello)) {
-      case HelloVerdict.Stale(Peer.StaleReport report) -> stale(peer, report, peers, now);
+      case HelloVerdict.Stale(Peer.StaleReport report) -> stale(peer, report, hellos.peers(), now);
       case HelloVerdict unused when hello.getOccupied() -> probe.heard(Answer.OCCUPIED, "", now);
       case HelloVerdict.OtherEpoch() ->
           probe.heard(
@@ -446,14 +461,14 @@ public final class StartupCheck {
    * Answers another process's probe. We don't judge our own store by the probe's hello, because the
    * two may be connected, and entries on that connection can have overtaken it.
    */
-  private void answer(Session session, Hello probe, PeerSet peers, Hellos hellos, long now) {
-    if (probe.getFrom().equals(probe.getTo()) && peers.staleReport() != null) {
+  private void answer(Session session, Hello probe, Hellos hellos, long now) {
+    if (probe.getFrom().equals(probe.getTo()) && hellos.peers().staleReport() != null) {
       // A process with our name is looking for a duplicate. We are stale, so we don't answer.
       // Otherwise, we would hold up the process that has the right store.
       session.close();
       return;
     }
-    Peer peer = hellos.admit(session, probe, now);
+    Peer peer = admit(session, probe, hellos, now);
     if (peer != null) {
       hellos.learnOfRestore(probe);
       boolean isOccupied = peer.isConnected() && peer.isOtherThan(probe);
@@ -586,7 +601,7 @@ public final class StartupCheck {
   // What to tell the operator.
 
   /** Returns when {@link #warnIfWaiting} has work next. */
-  public long nextWarning() {
+  public long warningDueAt() {
     return warnAt;
   }
 

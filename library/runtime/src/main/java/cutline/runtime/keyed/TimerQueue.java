@@ -1,12 +1,12 @@
 package cutline.runtime.keyed;
 
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.runtime.DueTime;
 import cutline.runtime.Trigger;
 import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.store.StoreKey;
-import cutline.runtime.time.Timed;
+import cutline.runtime.time.Deadlines;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -92,7 +92,7 @@ public final class TimerQueue {
     return failures.firstEntry();
   }
 
-  /** Returns the earliest time of all timers, even failed ones; {@link Timed#NEVER} if none. */
+  /** Returns the earliest time of all timers, even failed ones; {@link Deadlines#NEVER} if none. */
   public long earliest() {
     return Math.min(earliest(waiting), earliest(failed));
   }

@@ -6,7 +6,7 @@ import cutline.runtime.ArrivedMessage;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.Progress;
 import cutline.runtime.network.DialFailure;
-import cutline.runtime.time.Timed;
+import cutline.runtime.time.Deadlines;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +62,7 @@ public interface NodeListener<S, M> {
    * Called after each commit.
    *
    * @param earliestTimer when the earliest timer is or was due, on {@link
-   *     EngineApplication#timerClock}; {@link Timed#NEVER} if there is no timer
+   *     EngineApplication#timerClock}; {@link Deadlines#NEVER} if there is no timer
    */
   default void measuredTimers(long earliestTimer) {}
 

@@ -45,8 +45,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An engine has no thread, clock or source of randomness of its own. In production, a {@link
  * NodeDriver} calls {@code step}.
  *
- * <p>A restore replaces the {@link Epoch}, and nothing else. The other objects here last as long as
- * the process, so they get the epoch's parts as arguments, and never keep them.
+ * <p>A restore replaces the {@link Epoch}. The other objects here last as long as the process, so
+ * they get the epoch's parts as arguments, and never keep them. A restore changes only two of them:
+ * it rolls the keyed state back, and resets the links.
  */
 public final class Engine<S, M> {
 
@@ -64,7 +65,7 @@ public final class Engine<S, M> {
   private final NodeContext<S, M> context;
   private final Mailbox mailbox;
   private final Links links;
-  private final StartupCheck check;
+  private final StartupCheck startup;
   private final OwnerCheck ownerCheck;
   private final Calls calls;
   private final Ticks<M> ticks;
@@ -92,7 +93,7 @@ public final class Engine<S, M> {
     context = NodeContext.of(config, application, new CheckedCodec<>(codec), listener, store, time);
     mailbox = new Mailbox(/* offersHeartbeats= */ config.isLibrary());
     links = new Links(context, transport, mailbox);
-    check = new StartupCheck(context, links);
+    startup = new StartupCheck(context, links);
     ownerCheck = new OwnerCheck(context);
     calls = new Calls(context, ownerCheck);
     ticks = new Ticks<>(context);
@@ -101,7 +102,8 @@ public final class Engine<S, M> {
     LocalProcess local = new LocalProcess(context);
     keyed = new KeyedState(context.store(), newCuts(context));
     epoch = load(local, store.hasAcceptedLoss());
-    check.review(epoch.peers());
+    startup.review(epoch.peers());
+    context.status().publish();
     context.progress().pause();
     if (config.isLibrary()) {
       // A node may be a standby that is taking over. It claims the store only after everything has
@@ -125,7 +127,7 @@ public final class Engine<S, M> {
   }
 
   private Epoch<S, M> load(LocalProcess local, boolean acceptsLoss) throws Store.StoreException {
-    return new Epoch<>(context, links, check, keyed, unreportedRestores, local, acceptsLoss);
+    return new Epoch<>(context, links, startup, keyed, unreportedRestores, local, acceptsLoss);
   }
 
   /**
@@ -161,14 +163,14 @@ public final class Engine<S, M> {
   /** Returns when {@link #step} must be called next, even if nothing arrives in the mailbox. */
   public long nextStep() {
     long now = context.step().now();
-    long next = Math.min(epoch.dueAt(now), check.nextWarning());
+    long next = Math.min(epoch.dueAt(now), startup.warningDueAt());
     next = Math.min(next, Math.min(calls.dueAt(now), ticks.dueAt(epoch.transactions())));
     next = Math.min(next, Math.min(ownerCheck.dueAt(), epoch.transactions().events().dueAt()));
-    return Math.min(next, Math.min(epoch.peers().dueAt(), nextDial(now)));
+    return Math.min(next, Math.min(epoch.peers().dueAt(), dialDueAt(now)));
   }
 
-  private long nextDial(long now) {
-    return Math.min(check.nextProbe(epoch.peers()), epoch.handshakes().dueAt(now));
+  private long dialDueAt(long now) {
+    return Math.min(startup.probeDueAt(epoch.peers()), epoch.handshakes().dueAt(now));
   }
 
   /**
@@ -183,8 +185,8 @@ public final class Engine<S, M> {
   private boolean apply(boolean takesMail, long now) {
     Transactions<S, M> transactions = epoch.transactions();
     epoch.beginStep(now);
-    // A timer fires only after its commit. One that has waited for that goes before the mail.
-    // Otherwise, a call that sets it again in every step would keep it from ever firing.
+    // A timer fires only once it is committed. If one had to wait for the last commit, fire it
+    // before the mail: a call could set it again, and it would wait forever.
     if (transactions.timers().hasWaitedForCommit()) {
       transactions.timers().runDue(now);
     }
@@ -201,7 +203,7 @@ public final class Engine<S, M> {
     transactions.endStep(now);
     epoch.inboxes().failStalledSnapshots(now);
     epoch.snapshots().runDue(now);
-    check.warnIfWaiting(now);
+    startup.warnIfWaiting(now);
     return !isHalted();
   }
 
@@ -250,7 +252,7 @@ public final class Engine<S, M> {
     }
     try {
       write(now);
-      check.recordLocation();
+      startup.recordLocation();
     } catch (Store.StoreException e) {
       halt(HaltCause.STORE, "its state could not be made durable: " + e.getMessage());
       return false;
@@ -269,7 +271,7 @@ public final class Engine<S, M> {
         && epoch.peers().mayWait(now)
         && !context.afterCommit().isAwaited()
         && epoch.transactions().events().mayWait(now)
-        && nextDial(now) > now;
+        && dialDueAt(now) > now;
   }
 
   private void write(long now) throws Store.StoreException {
@@ -318,8 +320,9 @@ public final class Engine<S, M> {
       peer.transmit(now, undelivered.stopReason(peer.name()));
       context.listener().measured(peer.name(), peer.backlog(), undelivered.isBlocked(peer.name()));
     }
-    check.sendProbes(epoch.peers(), now);
+    startup.sendProbes(epoch.peers(), now);
     epoch.handshakes().runDue(now);
+    context.status().publish();
     context.listener().measuredTimers(keyed.timers().earliest());
     for (Runnable action : context.afterCommit().take()) {
       context.progress().beginOwnWork();
@@ -401,12 +404,12 @@ public final class Engine<S, M> {
 
   List<String> awaitedPeers() {
     context.step().requireItsThread();
-    return check.awaited();
+    return startup.awaited();
   }
 
   /** Returns whether the process has passed the start-up check. Any thread may ask. */
   public boolean isVerified() {
-    return context.status().isRunning();
+    return context.status().wasRunningAtCommit();
   }
 
   /** Returns the object that decides whether a call is refused. */

@@ -31,14 +31,20 @@ final class Epoch<S, M> {
   private boolean hasResumed;
 
   /**
-   * Loads an epoch from the store. The other arguments last as long as the process.
+   * Loads an epoch from the store. Except for {@code local}, the arguments last as long as the
+   * process.
+   *
+   * <p>Only {@link Transactions#load} may commit, to finish an interrupted restore. A start that is
+   * refused must leave the store as it was, so the identity and the peers are checked before that.
+   * The new incarnation, the membership and the handshakes' history must share one commit, so they
+   * are saved after it.
    *
    * @param acceptsLoss whether an operator has accepted that the store lacks commits
    */
   Epoch(
       NodeContext<S, M> context,
       Links links,
-      StartupCheck check,
+      StartupCheck startup,
       KeyedState keyed,
       Map<String, Long> unreportedRestores,
       LocalProcess local,
@@ -55,11 +61,9 @@ final class Epoch<S, M> {
     transactions = Transactions.load(context, local, peers, keyed, this::machine);
     snapshots =
         SnapshotProtocols.load(context, local, peers, keyed, transactions, unreportedRestores);
-    // The new incarnation, the peers and the handshakes' history must share one commit. The loads
-    // above may have committed, so all three are saved only now.
     local.save(local.lastSnapshot());
     local.membership().save();
-    handshakes = new Handshakes(context, local, peers, links, check, snapshots.restores());
+    handshakes = new Handshakes(context, local, peers, links, startup, snapshots.restores());
     inboxes = new Inboxes(context, peers, handshakes, transactions, snapshots);
   }
 

@@ -1,5 +1,7 @@
 package cutline.runtime.node;
 
+import static cutline.runtime.time.Deadlines.NEVER;
+
 import cutline.core.SnapshotId;
 import cutline.runtime.application.Pause;
 import cutline.runtime.application.Transactions;
@@ -16,7 +18,6 @@ import cutline.runtime.listener.Warning;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.snapshot.SnapshotProtocols;
 import cutline.runtime.time.StepClock;
-import cutline.runtime.time.Timed;
 import cutline.runtime.wire.Entry;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,7 +32,7 @@ import java.util.Objects;
  * other channels nor calls. Nothing here is durable: the senders keep these entries until they are
  * acknowledged.
  */
-final class Inboxes implements Timed {
+final class Inboxes {
 
   /** A step that is out of time ends after a multiple of this many entries. */
   private static final int STRIDE = 16;
@@ -182,13 +183,11 @@ final class Inboxes implements Timed {
     return undelivered.canDeliver() && context.status().mayConnect();
   }
 
-  @Override
   public long dueAt(long now) {
     return hasWork() ? Math.max(now, pause.earliestDelivery()) : NEVER;
   }
 
   /** Handles entries until none is ready, or the step has done enough. */
-  @Override
   public void runDue(long now) {
     StepClock clock = context.step().clock();
     // The limit counts from here, so that slow calls leave the entries their share of a step.

@@ -1,6 +1,6 @@
 package cutline.runtime.node;
 
-import static cutline.runtime.time.Timed.NEVER;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.runtime.process.NodeContext;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package cutline.runtime.node;
 import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
+import cutline.runtime.channel.Peer;
 import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.process.BufferedStore;
@@ -239,21 +240,10 @@ public record StoredProcess(
         }
       }
     }
-    // Keeps the newest incarnation of each peer, so that earlier ones can't connect again. Also
-    // keeps a report that this store is stale, because a restore doesn't make an old copy any
-    // newer.
     buffered.scan(
         StoreKey.PEER.key(),
         SavedPeer.parser(),
-        (key, known) ->
-            buffered.put(
-                key,
-                SavedPeer.newBuilder()
-                    .setIncarnation(known.getIncarnation())
-                    .setNonce(known.getNonce())
-                    .setOutdatedReason(known.getOutdatedReason())
-                    .setStaleCause(known.getStaleCause())
-                    .build()));
+        (key, saved) -> buffered.put(key, Peer.afterRestore(saved)));
     String part = PartKey.prefix(snapshot);
     buffered.scan(
         part,

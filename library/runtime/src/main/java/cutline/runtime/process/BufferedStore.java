@@ -106,10 +106,6 @@ public final class BufferedStore {
     return store.howToTrust();
   }
 
-  public boolean hasAcceptedLoss() {
-    return store.hasAcceptedLoss();
-  }
-
   public String howToAcceptLoss() {
     return store.howToAcceptLoss();
   }

@@ -1,6 +1,7 @@
 package cutline.runtime.snapshot;
 
 import static cutline.runtime.Invariant.check;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.core.Assembly;
 import cutline.core.Initiation;
@@ -25,7 +26,6 @@ import cutline.runtime.saved.SavedInitiation;
 import cutline.runtime.saved.SavedReport;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
-import cutline.runtime.time.Timed;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.ReportFragment;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Manages the snapshots that this process initiates: assembles the reports, decides each snapshot
  * once, and tells all members.
  */
-public final class Initiator<S, M> implements Timed {
+public final class Initiator<S, M> {
 
   /**
    * Minimum interval for saving how long undecided snapshots have been running. If this duration
@@ -57,7 +57,7 @@ public final class Initiator<S, M> implements Timed {
   private final BufferedStore store;
   private final LocalProcess local;
   private final PeerSet peers;
-  private final SnapshotParticipant<S, M> snapshots;
+  private final SnapshotParticipant<S, M> participant;
 
   private final Map<SnapshotId, Undecided<S, M>> undecided = new LinkedHashMap<>();
   private long saveAt;
@@ -96,14 +96,14 @@ public final class Initiator<S, M> implements Timed {
       NodeContext<S, M> context,
       LocalProcess local,
       PeerSet peers,
-      SnapshotParticipant<S, M> snapshots)
+      SnapshotParticipant<S, M> participant)
       throws Store.StoreException {
     this.context = context;
     this.limits = context.config().snapshots();
     this.store = context.store();
     this.local = local;
     this.peers = peers;
-    this.snapshots = snapshots;
+    this.participant = participant;
     load(context.step().now());
   }
 
@@ -124,11 +124,11 @@ public final class Initiator<S, M> implements Timed {
     if (restoring != null) {
       return new Initiation.Busy(Status.inProgress(restoring));
     }
-    String reason = snapshots.overloadReason();
+    String reason = participant.overloadReason();
     if (reason != null) {
       return new Initiation.Busy(reason);
     }
-    Initiation initiation = snapshots.machine().initiate(local.incarnation());
+    Initiation initiation = participant.machine().initiate(local.incarnation());
     if (initiation instanceof Initiation.Started started) {
       local.save(started.id().number());
       undecided.put(
@@ -234,10 +234,10 @@ public final class Initiator<S, M> implements Timed {
     String reason =
         "%s was restarted with other peers: its system now consists of %s"
             .formatted(context.name(), String.join(", ", context.topology().names()));
-    for (SnapshotId id : snapshots.withOldMembers()) {
+    for (SnapshotId id : participant.withOldMembers()) {
       Undecided<S, M> own = undecided.get(id);
       if (own == null) {
-        snapshots.machine().abandon(id, reason);
+        participant.machine().abandon(id, reason);
       } else {
         decide(id, own.assembly().abort(reason), now);
       }
@@ -263,10 +263,9 @@ public final class Initiator<S, M> implements Timed {
   }
 
   /** Handles this process's own reports and expired deadlines. */
-  @Override
   public void runDue(long now) {
     try {
-      for (ReportFragment fragment : snapshots.takeOwnReports()) {
+      for (ReportFragment fragment : participant.takeOwnReports()) {
         reportArrived(context.name(), fragment, now);
       }
     } catch (MalformedException e) {
@@ -294,7 +293,7 @@ public final class Initiator<S, M> implements Timed {
     new LinkedHashMap<>(undecided)
         .forEach((id, snapshot) -> {
           if (snapshot.assembly().missing().contains(peer.name())) {
-            decide(id, snapshot.assembly().abort(snapshots.stopReason(peer)), now);
+            decide(id, snapshot.assembly().abort(participant.stopReason(peer)), now);
           }
         });
   }
@@ -310,7 +309,7 @@ public final class Initiator<S, M> implements Timed {
     if (!offline.isEmpty()) {
       return noReportFrom(offline);
     }
-    String overload = snapshots.overloadReason();
+    String overload = participant.overloadReason();
     if (overload != null) {
       return overload;
     }
@@ -332,7 +331,6 @@ public final class Initiator<S, M> implements Timed {
     return names.toString();
   }
 
-  @Override
   public long dueAt(long now) {
     long next = undecided.isEmpty() ? NEVER : saveAt;
     for (Undecided<S, M> snapshot : undecided.values()) {
@@ -387,7 +385,7 @@ public final class Initiator<S, M> implements Timed {
     if (past.size() > limits.kept()) {
       delete(past.pollFirstEntry().getValue().id());
     }
-    snapshots.decided(id, result.status(), wired);
+    participant.decided(id, result.status(), wired);
     context.afterCommit(() -> context.listener().decided(request, decision));
   }
 
@@ -405,7 +403,7 @@ public final class Initiator<S, M> implements Timed {
     long missed = peer.missedDecision();
     if (missed > 0
         && !peer.isLagging()
-        && snapshots.machine().decisions(context.self()).upTo() >= missed) {
+        && participant.machine().decisions(context.self()).upTo() >= missed) {
       peer.missesDecision(0);
       SnapshotId last = new SnapshotId(context.name(), local.incarnation(), missed);
       peer.append(
@@ -416,7 +414,7 @@ public final class Initiator<S, M> implements Timed {
                       .setStatus(Decision.Status.INCOMPLETE)
                       .setReason(peer.name() + " was offline")
                       .setDecidedUpTo(missed)
-                      .addAllComplete(snapshots.ownResults())));
+                      .addAllComplete(participant.ownResults())));
     }
   }
 
@@ -475,7 +473,7 @@ public final class Initiator<S, M> implements Timed {
   }
 
   public void checkInvariants() {
-    List<SnapshotId> recorded = snapshots.machine().undecided();
+    List<SnapshotId> recorded = participant.machine().undecided();
     check(recorded.containsAll(undecided.keySet()), "an initiator takes part in its snapshots");
     for (SnapshotId id : recorded) {
       check(

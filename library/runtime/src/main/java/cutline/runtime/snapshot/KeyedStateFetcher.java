@@ -1,5 +1,7 @@
 package cutline.runtime.snapshot;
 
+import static cutline.runtime.time.Deadlines.NEVER;
+
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.EngineRefusedException;
@@ -13,7 +15,6 @@ import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.store.Store;
-import cutline.runtime.time.Timed;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedPiece;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * more. Instead, a request is repeated on each new connection. So a process that crashes answers
  * after its restart.
  */
-public final class KeyedStateFetcher implements Timed {
+public final class KeyedStateFetcher {
 
   /** Reads the entries that this process had at a snapshot's cut, starting after a key. */
   public interface Source {
@@ -235,7 +236,6 @@ public final class KeyedStateFetcher implements Timed {
   }
 
   /** Answers a request, continues each fetch, and handles expired deadlines. */
-  @Override
   public void runDue(long now) {
     PeerRequest next = unanswered.poll();
     if (next != null && !next.isObsolete()) {
@@ -261,7 +261,6 @@ public final class KeyedStateFetcher implements Timed {
         });
   }
 
-  @Override
   public long dueAt(long now) {
     long next = unanswered.isEmpty() ? NEVER : now + 1;
     for (Fetch fetch : fetches.values()) {

@@ -1,6 +1,7 @@
 package cutline.runtime.snapshot;
 
 import static cutline.runtime.Invariant.check;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.EngineRefusedException;
@@ -18,7 +19,6 @@ import cutline.runtime.process.status.Status;
 import cutline.runtime.saved.SavedRestore;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
-import cutline.runtime.time.Timed;
 import cutline.runtime.wire.CompleteSnapshot;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Hello;
@@ -85,7 +85,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code docs/internals/protocol.md#restoring-a-snapshot} has the rules on the wire.
  */
-public final class RestoreProtocol implements Hellos.Restores, Timed {
+public final class RestoreProtocol implements Hellos.Restores {
 
   /** Maximum length of an attempt's id, not counting the coordinator's name. */
   private static final int MAX_ID_SUFFIX = 60;
@@ -120,7 +120,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
   private final BufferedStore store;
   private final LocalProcess local;
   private final PeerSet peers;
-  private final SnapshotParticipant<?, ?> snapshots;
+  private final SnapshotParticipant<?, ?> participant;
   private final PartRecorder<?, ?> parts;
   private final Initiator<?, ?> initiator;
 
@@ -146,7 +146,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
       NodeContext<?, ?> context,
       LocalProcess local,
       PeerSet peers,
-      SnapshotParticipant<?, ?> snapshots,
+      SnapshotParticipant<?, ?> participant,
       Initiator<?, ?> initiator,
       @Nullable Attempt pending,
       Map<String, Long> successes) {
@@ -154,8 +154,8 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     this.store = context.store();
     this.local = local;
     this.peers = peers;
-    this.snapshots = snapshots;
-    this.parts = snapshots.parts();
+    this.participant = participant;
+    this.parts = participant.parts();
     this.initiator = initiator;
     this.successes = successes;
     context.status().setRestoring(null);
@@ -181,7 +181,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     }
     SnapshotId snapshot = after == null ? null : after.snapshot();
     context.status().setRestoring(snapshot);
-    snapshots.pin(snapshot);
+    participant.pin(snapshot);
     if (after == null) {
       store.delete(StoreKey.RESTORE.key());
     } else {
@@ -215,7 +215,8 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
   private void checkCanRestore(Attempt attempt) {
     check(attempt.epoch() == local.epoch() + 1, "a restore starts the next epoch");
     check(
-        snapshots.isStored(attempt.snapshot()), "a process that is ready to restore has its part");
+        participant.isStored(attempt.snapshot()),
+        "a process that is ready to restore has its part");
   }
 
   private static @Nullable Attempt attempt(State state) {
@@ -248,7 +249,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
 
   @Override
   public List<CompleteSnapshot> completeSnapshots() {
-    return local.epoch() == 0 ? List.of() : snapshots.ownResults();
+    return local.epoch() == 0 ? List.of() : participant.ownResults();
   }
 
   @Override
@@ -333,7 +334,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
   /** Repeats what an earlier connection may have lost. */
   @Override
   public void connected(Peer peer, Hello hello) {
-    snapshots.decideEarlierEpochs(peer.name(), hello.getCompleteList());
+    participant.decideEarlierEpochs(peer.name(), hello.getCompleteList());
     if (aborted != null) {
       peer.sendUnlogged(abortOf(aborted.id()));
     }
@@ -406,7 +407,6 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     context.afterCommit(() -> context.listener().restoreEnded(request, failure));
   }
 
-  @Override
   public long dueAt(long now) {
     long next =
         switch (state) {
@@ -423,7 +423,6 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
    * Reports successful restores, starts a planned restore once its snapshot has been decided, and
    * handles expired deadlines.
    */
-  @Override
   public void runDue(long now) {
     if (!successes.isEmpty()) {
       boolean allHaveFollowed = peers.areAllConnected();
@@ -529,7 +528,7 @@ public final class RestoreProtocol implements Hellos.Restores, Timed {
     if (!isComplete) {
       return "snapshot %s is not complete, so it can't be restored".formatted(snapshot);
     }
-    return snapshots.isKept(snapshot)
+    return participant.isKept(snapshot)
         ? null
         : "%s no longer has its full state for snapshot %s: only later snapshots can be restored"
             .formatted(context.name(), snapshot);

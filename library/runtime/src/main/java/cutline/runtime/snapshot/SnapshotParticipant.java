@@ -1,6 +1,8 @@
 package cutline.runtime.snapshot;
 
 import static cutline.runtime.Invariant.check;
+import static cutline.runtime.time.Deadlines.AT_ONCE;
+import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.core.Channel;
 import cutline.core.Effects;
@@ -29,7 +31,6 @@ import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.store.Store;
-import cutline.runtime.time.Timed;
 import cutline.runtime.wire.CompleteSnapshot;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
@@ -54,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The algorithm stands between the channels and the application: it sees each message before the
  * application does, and counts each one that the application sends.
  */
-public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M>>, Timed {
+public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M>> {
 
   /**
    * If the unacknowledged reports to an initiator take up more than this many bytes, this process
@@ -387,7 +388,6 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     }
   }
 
-  @Override
   public long dueAt(long now) {
     return Math.min(nextGiveUp(), keyed.hasReadings() ? checkReadingsAt : NEVER);
   }
@@ -397,7 +397,6 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   }
 
   /** Gives up on unfinished parts if their initiators can no longer be waiting for them. */
-  @Override
   public void runDue(long now) {
     if (now >= checkReadingsAt) {
       checkReadingsAt = now + READING_CHECK_INTERVAL;

@@ -6,7 +6,6 @@ import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.store.Store;
-import cutline.runtime.time.Timed;
 import java.util.Map;
 
 /** The protocols that take, restore and fetch snapshots in one epoch. */
@@ -14,8 +13,7 @@ public record SnapshotProtocols<S, M>(
     SnapshotParticipant<S, M> participant,
     Initiator<S, M> initiator,
     RestoreProtocol restores,
-    KeyedStateFetcher fetcher)
-    implements Timed {
+    KeyedStateFetcher fetcher) {
 
   /** See {@link RestoreProtocol#RestoreProtocol} for {@code unreportedRestores}. */
   public static <S, M> SnapshotProtocols<S, M> load(
@@ -45,14 +43,12 @@ public record SnapshotProtocols<S, M>(
     initiator.abortIfLarge(now);
   }
 
-  @Override
   public long dueAt(long now) {
     return Math.min(
         Math.min(initiator.dueAt(now), participant.dueAt(now)),
         Math.min(restores.dueAt(now), fetcher.dueAt(now)));
   }
 
-  @Override
   public void runDue(long now) {
     initiator.runDue(now);
     participant.runDue(now);

@@ -43,7 +43,7 @@ public enum StoreKey {
    * What each peer has sent and received. A restore keeps only its incarnation, and its report of a
    * stale store.
    */
-  PEER("peer ", OnRestore.DELETE),
+  PEER("peer ", OnRestore.REWRITE),
   /** The unacknowledged entries of the outgoing channels, by peer and number. */
   OUTBOX("entries ", OnRestore.DELETE),
   /**

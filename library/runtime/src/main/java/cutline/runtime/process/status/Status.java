@@ -21,9 +21,10 @@ public final class Status {
     RUNNING
   }
 
-  private volatile State state = State.PROBING;
+  private State state = State.PROBING;
   private String reason = "";
   private @Nullable SnapshotId restoring;
+  private volatile boolean wasRunningAtCommit;
 
   /** Creates the status of a process that has just started. */
   public Status() {}
@@ -43,9 +44,23 @@ public final class Status {
     return reason;
   }
 
-  /** Returns whether the process has passed the start-up check. Any thread may ask. */
+  /** Returns whether the process has passed the start-up check. */
   public boolean isRunning() {
     return state == State.RUNNING;
+  }
+
+  /** Shows other threads the present state, once everything that has led to it is durable. */
+  public void publish() {
+    wasRunningAtCommit = isRunning();
+  }
+
+  /**
+   * Like {@link #isRunning}, for any thread. It changes only after the commit. Otherwise, a rollout
+   * could stop the next node while this one's store still counts as moved, and a crash would then
+   * leave both down.
+   */
+  public boolean wasRunningAtCommit() {
+    return wasRunningAtCommit;
   }
 
   /** Returns whether the process may complete handshakes, and deliver messages. */
