@@ -84,7 +84,7 @@ public final class Handshakes {
   }
 
   /** Returns when there is a connection to make, or a hello to give up on. */
-  public long dueAt(long now) {
+  public long dueAt() {
     long next = NEVER;
     for (Peer peer : peers) {
       next = Math.min(next, Math.min(peer.link().helloDeadline(), dialAt(peer)));

@@ -256,7 +256,8 @@ public final class StartupCheck {
 
   /**
    * Returns the peer that has sent this hello, or refuses the sender and returns {@code null}. If
-   * the sender has a peer's name, but belongs to another system, this process stops running.
+   * the sender has the name of a disconnected peer, but belongs to another system, this process
+   * confirms nothing until that sender is gone.
    */
   @Nullable Peer admit(Session session, Hello hello, Hellos hellos, long now) {
     Peer admitted = hellos.admit(session, hello);

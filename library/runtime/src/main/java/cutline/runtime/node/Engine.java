@@ -103,7 +103,7 @@ public final class Engine<S, M> {
     keyed = new KeyedState(context.store(), newCuts(context));
     epoch = load(local, store.hasAcceptedLoss());
     startup.review(epoch.peers());
-    context.status().publish();
+    context.status().publish(); // A process without peers has nobody to wait for, so it is up now.
     context.progress().pause();
     if (config.isLibrary()) {
       // A node may be a standby that is taking over. It claims the store only after everything has
@@ -163,14 +163,18 @@ public final class Engine<S, M> {
   /** Returns when {@link #step} must be called next, even if nothing arrives in the mailbox. */
   public long nextStep() {
     long now = context.step().now();
-    long next = Math.min(epoch.dueAt(now), startup.warningDueAt());
-    next = Math.min(next, Math.min(calls.dueAt(now), ticks.dueAt(epoch.transactions())));
-    next = Math.min(next, Math.min(ownerCheck.dueAt(), epoch.transactions().events().dueAt()));
-    return Math.min(next, Math.min(epoch.peers().dueAt(), dialDueAt(now)));
+    long next = epoch.dueAt(now);
+    next = Math.min(next, calls.dueAt(now));
+    next = Math.min(next, ticks.dueAt(epoch.transactions()));
+    next = Math.min(next, startup.warningDueAt());
+    next = Math.min(next, ownerCheck.dueAt());
+    next = Math.min(next, epoch.transactions().events().dueAt());
+    next = Math.min(next, epoch.peers().dueAt());
+    return Math.min(next, dialDueAt());
   }
 
-  private long dialDueAt(long now) {
-    return Math.min(startup.probeDueAt(epoch.peers()), epoch.handshakes().dueAt(now));
+  private long dialDueAt() {
+    return Math.min(startup.probeDueAt(epoch.peers()), epoch.handshakes().dueAt());
   }
 
   /**
@@ -271,7 +275,7 @@ public final class Engine<S, M> {
         && epoch.peers().mayWait(now)
         && !context.afterCommit().isAwaited()
         && epoch.transactions().events().mayWait(now)
-        && dialDueAt(now) > now;
+        && dialDueAt() > now;
   }
 
   private void write(long now) throws Store.StoreException {

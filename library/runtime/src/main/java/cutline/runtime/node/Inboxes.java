@@ -28,7 +28,7 @@ import java.util.Objects;
  * The receiving end of the channels. It holds the entries that have arrived until the process has
  * time for them, drops those that it already has, and passes each new one to its protocol.
  *
- * <p>Channels take turns, and each step handles only a few entries, so a backlog holds up neither
+ * <p>Channels take turns, and each step handles a limited batch, so a backlog holds up neither
  * other channels nor calls. Nothing here is durable: the senders keep these entries until they are
  * acknowledged.
  */
@@ -183,12 +183,12 @@ final class Inboxes {
     return undelivered.canDeliver() && context.status().mayConnect();
   }
 
-  public long dueAt(long now) {
+  long dueAt(long now) {
     return hasWork() ? Math.max(now, pause.earliestDelivery()) : NEVER;
   }
 
   /** Handles entries until none is ready, or the step has done enough. */
-  public void runDue(long now) {
+  void runDue(long now) {
     StepClock clock = context.step().clock();
     // The limit counts from here, so that slow calls leave the entries their share of a step.
     long start = budget > 0 ? clock.elapsed() : 0;

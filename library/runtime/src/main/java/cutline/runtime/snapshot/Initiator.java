@@ -275,7 +275,7 @@ public final class Initiator<S, M> {
     if (disagreement != null && !undecided.isEmpty()) {
       abortAll(disagreement, now);
     }
-    if (dueAt(now) <= now) {
+    if (dueAt() <= now) {
       new LinkedHashMap<>(undecided)
           .forEach((id, snapshot) -> {
             if (snapshot.deadline() <= now) {
@@ -331,7 +331,7 @@ public final class Initiator<S, M> {
     return names.toString();
   }
 
-  public long dueAt(long now) {
+  public long dueAt() {
     long next = undecided.isEmpty() ? NEVER : saveAt;
     for (Undecided<S, M> snapshot : undecided.values()) {
       next = Math.min(next, snapshot.deadline());

@@ -407,7 +407,7 @@ public final class RestoreProtocol implements Hellos.Restores {
     context.afterCommit(() -> context.listener().restoreEnded(request, failure));
   }
 
-  public long dueAt(long now) {
+  public long dueAt() {
     long next =
         switch (state) {
           case State.Wanted wanted -> wanted.deadline();

@@ -388,7 +388,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     }
   }
 
-  public long dueAt(long now) {
+  public long dueAt() {
     return Math.min(nextGiveUp(), keyed.hasReadings() ? checkReadingsAt : NEVER);
   }
 

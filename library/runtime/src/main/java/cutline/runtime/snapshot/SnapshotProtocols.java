@@ -45,8 +45,8 @@ public record SnapshotProtocols<S, M>(
 
   public long dueAt(long now) {
     return Math.min(
-        Math.min(initiator.dueAt(now), participant.dueAt(now)),
-        Math.min(restores.dueAt(now), fetcher.dueAt(now)));
+        Math.min(initiator.dueAt(), participant.dueAt()),
+        Math.min(restores.dueAt(), fetcher.dueAt(now)));
   }
 
   public void runDue(long now) {
