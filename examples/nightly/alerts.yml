@@ -12,7 +12,7 @@ groups:
           > time() - 30 * 3600 < time() + 300)
         for: 15m
         annotations:
-          summary: There is no backup from the last 30 hours.
+          summary: There is no complete backup from the last 30 hours.
       - alert: BackupHasFailed
         expr: cutline_backup_last_run_success == 0
         annotations:

@@ -105,14 +105,16 @@ final class BackupRun {
         files.put(connector.file(), backup.digest(connector.file()));
       }
       save(preflight, cut, backup);
-      return Manifest.of(
-          at,
-          Duration.ofNanos(System.nanoTime() - start),
-          databases,
-          topics,
-          cut.connectors(),
-          Stream.concat(configuration.excluded().stream(), leftOut.stream()).toList(),
-          files);
+      Manifest manifest =
+          Manifest.of(
+              at,
+              Duration.ofNanos(System.nanoTime() - start),
+              databases,
+              topics,
+              cut.connectors(),
+              Stream.concat(configuration.excluded().stream(), leftOut.stream()).toList(),
+              files);
+      return omissions.isEmpty() ? manifest : manifest.asIncomplete();
     } finally {
       watches.values().forEach(LockWatch::close);
     }

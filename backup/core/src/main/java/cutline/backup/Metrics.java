@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Describes a directory of backups for the textfile collector of Prometheus's node exporter. */
 public final class Metrics {
@@ -47,13 +48,14 @@ public final class Metrics {
    *
    * @param file should end in {@code .prom}
    * @param parent the directory for all backups; if its newest backup is missing or unreadable, the
-   *     time is 0. A {@link Backup#isMisdated misdated} one doesn't count
+   *     time is 0. A {@link Backup#isMisdated misdated} one doesn't count, and only a {@link
+   *     Manifest#isComplete complete} one counts as a success
    * @param hasSucceeded whether the latest attempt has succeeded
    * @throws BackupException if the file can't be written
    */
   public static void write(Path file, Path parent, boolean hasSucceeded) throws BackupException {
     String label = escape(parent.toAbsolutePath().normalize().toString());
-    Optional<Manifest> newest = newest(parent);
+    Optional<Manifest> newest = newest(parent, _ -> true);
     String text =
         GAUGE.formatted(
                 "last_run_success",
@@ -62,9 +64,11 @@ public final class Metrics {
                 hasSucceeded ? 1 : 0)
             + GAUGE.formatted(
                 "last_success_timestamp_seconds",
-                "The time of the newest backup.",
+                "The time of the newest complete backup.",
                 label,
-                newest.map(each -> each.time().getEpochSecond()).orElse(0L))
+                newest(parent, Manifest::isComplete)
+                    .map(each -> each.time().getEpochSecond())
+                    .orElse(0L))
             + GAUGE.formatted(
                 "duration_seconds",
                 "How long the newest backup took.",
@@ -102,7 +106,8 @@ public final class Metrics {
   private static String newLosses(Path parent, String directory) throws BackupException {
     StringBuilder text = new StringBuilder(NEW_LOSS_HEADER);
     List<Backup> all = Backup.list(parent);
-    List<Backup> older = newest(parent).isEmpty() ? List.of() : all.getFirst().replaced();
+    List<Backup> older =
+        newest(parent, _ -> true).isEmpty() ? List.of() : all.getFirst().replaced();
     if (!older.isEmpty()) {
       Loss.between(older.getFirst().manifest(), all.getFirst().manifest())
           .forEach(loss -> text.append(sample("new_loss", directory, loss, 1)));
@@ -118,12 +123,14 @@ public final class Metrics {
     return label.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
   }
 
-  private static Optional<Manifest> newest(Path parent) {
+  private static Optional<Manifest> newest(Path parent, Predicate<Manifest> counts) {
     try {
-      List<Backup> backups = Backup.list(parent);
-      return backups.isEmpty() || backups.getFirst().isMisdated()
-          ? Optional.empty()
-          : Optional.of(backups.getFirst().manifest());
+      for (Backup backup : Backup.list(parent)) {
+        if (!backup.isMisdated() && counts.test(backup.manifest())) {
+          return Optional.of(backup.manifest());
+        }
+      }
+      return Optional.empty();
     } catch (BackupException e) {
       return Optional.empty(); // This raises the alert, as it should.
     }

@@ -240,6 +240,19 @@ class BackupDirectoryTest {
   }
 
   @Test
+  void anIncompleteBackupSaysSoAndIsNoSuccess(@TempDir Path other) throws Exception {
+    Path file = other.resolve("cutline.prom");
+    Backup incomplete = change(write(8, "db"), "COMPLETE", "INCOMPLETE");
+    assertThat(incomplete.manifest().coverage().getFirst()).startsWith("incomplete");
+    Metrics.write(file, directory, false);
+    assertThat(file).content().containsPattern("timestamp_seconds\\{.*} 0\n");
+
+    assertThat(write(7, "db").manifest().coverage().getFirst()).startsWith("databases");
+    Metrics.write(file, directory, false);
+    assertThat(file).content().containsPattern("timestamp_seconds\\{.*} 7\n");
+  }
+
+  @Test
   void aClockThatWasBehindDemotesGoodBackupsOnlyUntilTheNextOne() throws Exception {
     Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
     Backup good = write(tomorrow.getEpochSecond(), "db");

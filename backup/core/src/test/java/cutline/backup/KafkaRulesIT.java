@@ -733,6 +733,7 @@ class KafkaRulesIT {
     assertThat(Backup.list(app.directory).getFirst().verify(Trust.SIGNED).topics()).hasSize(saved);
     assertThat(Backup.list(app.directory).getFirst().manifest().excluded())
         .anyMatch(each -> each.contains(name + "-eu"));
+    assertThat(Backup.list(app.directory).getFirst().manifest().isComplete()).isFalse();
   }
 
   @Test

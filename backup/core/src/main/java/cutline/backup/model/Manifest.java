@@ -1,5 +1,6 @@
 package cutline.backup.model;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import cutline.backup.text.Words;
@@ -28,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param schema {@link #SCHEMA} or, in an old backup, {@link #PREVIOUS_SCHEMA}
  * @param id the time of the cut in UTC, as in {@code 20270131T020000.123Z}
- * @param status always {@code COMPLETE}, because a failed backup leaves no manifest
+ * @param status {@code COMPLETE} or {@code INCOMPLETE}; see {@link #isComplete}
  * @param durationMicros how long the backup took
  * @param databases by their names in the configuration
  * @param topics by name; empty without Kafka
@@ -344,6 +345,30 @@ public record Manifest(
         files);
   }
 
+  /** {@return this manifest for a backup that isn't {@link #isComplete complete}} */
+  public Manifest asIncomplete() {
+    return new Manifest(
+        schema,
+        id,
+        "INCOMPLETE",
+        durationMicros,
+        databases,
+        topics,
+        connectors,
+        inFlight,
+        excluded,
+        files);
+  }
+
+  /**
+   * {@return whether the backup has succeeded} An incomplete one lacks topics or an extension's
+   * data that nobody has excluded. {@link #excluded} names them, and the rest can be restored.
+   */
+  @JsonIgnore
+  public boolean isComplete() {
+    return "COMPLETE".equals(status);
+  }
+
   /** {@return the time of the cut, by the clock of the machine that took the backup} */
   public Instant time() {
     return ID.parse(id, Instant::from);
@@ -382,6 +407,9 @@ public record Manifest(
   /** {@return a few lines that tell people what the backup covers} */
   public List<String> coverage() {
     List<String> lines = new ArrayList<>();
+    if (!isComplete()) {
+      lines.add("incomplete (it lacks data that you haven't excluded: see \"left out\")");
+    }
     lines.add(
         "databases  %s (%s)"
             .formatted(
