@@ -78,7 +78,7 @@ final class BackupOutput {
       return;
     }
     check.findings().forEach(finding -> line("  " + finding));
-    reasons.forEach(reason -> line("✗ " + reason));
+    reasons.forEach(reason -> ("✗ " + reason).lines().forEach(this::line));
     if (reasons.isEmpty()) {
       line("✓ These can be backed up.");
     }

@@ -74,7 +74,7 @@ public final class Main {
 
   private static void printError(CommandLine command, String reason) {
     String name = command.getCommandSpec().qualifiedName();
-    command.getErr().println(name + ": " + BackupOutput.printable(reason));
+    (name + ": " + reason).lines().map(BackupOutput::printable).forEach(command.getErr()::println);
   }
 
   /** A pipe's reader may leave early, as in {@code cutline-backup list DIR | head}. */

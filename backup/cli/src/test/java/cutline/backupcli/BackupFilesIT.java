@@ -2,12 +2,17 @@ package cutline.backupcli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import cutline.backup.model.BackupException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** The commands that need no servers: their output, their errors and their exit codes. */
 class BackupFilesIT {
@@ -124,6 +129,18 @@ class BackupFilesIT {
     Result check = Result.of("check", "--config", file.toString());
     assertThat(check.exitCode()).isEqualTo(ExitCode.NETWORK);
     assertThat(check.out()).containsSubsequence("✗ database a: ", "acks=all").doesNotContain("✓");
+  }
+
+  @Test
+  void commandsKeepTheirOwnLinesButNamesCannotAddAny() throws Exception {
+    StringWriter err = new StringWriter();
+    CommandLine command = Main.commandLine().setErr(new PrintWriter(err));
+    BackupException e = BackupException.refusedInLines(List.of("a\nb is lost. Run:", "  SQL;"));
+    command
+        .getExecutionExceptionHandler()
+        .handleExecutionException(e, command, command.parseArgs());
+    assertThat(err.toString().lines())
+        .containsExactly("cutline-backup: a b is lost. Run:", "  SQL;");
   }
 
   @Test

@@ -92,7 +92,10 @@ class DifficultSourceIT {
             });
     job.get(0, TimeUnit.SECONDS);
     assertThat(backup.manifest().excluded())
-        .containsExactly("table public.scratch in shop", "view public.report in shop");
+        .containsExactly(
+            "table public.part in shop",
+            "table public.scratch in shop",
+            "view public.report in shop");
 
     servers.createTarget("OWNER app");
     String advice = servers.restore(backup, OWNER).getFirst().replaceFirst(".* run psql ", "");

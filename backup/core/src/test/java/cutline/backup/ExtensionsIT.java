@@ -3,6 +3,7 @@ package cutline.backup;
 import static cutline.servers.PostgresCluster.BACKUP;
 import static cutline.servers.PostgresCluster.OWNER;
 import static cutline.servers.PostgresCluster.SUPERUSER;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.backup.model.BackupException;
@@ -42,6 +43,10 @@ class ExtensionsIT {
     return Check.of(Configuration.parse(json), BackupMethod.DUMP).failures();
   }
 
+  private static String commands(String reason) {
+    return reason.lines().filter(line -> line.endsWith(";")).collect(joining());
+  }
+
   @Test
   void namesTheTablesThatWereAddedAndHowToSaveThem() throws Exception {
     servers.inSource(SUPERUSER, QUEUE);
@@ -54,11 +59,12 @@ class ExtensionsIT {
     assertThat(check()).extracting(Throwable::getMessage).containsExactly(reason);
 
     Backup rest = Backup.list(servers.directory).getFirst();
+    assertThat(rest.manifest().isComplete()).isFalse();
     assertThat(rest.manifest().excluded()).contains("the data of table public.queue in shop");
     assertThat(servers.restore(rest, SUPERUSER))
         .containsExactly("database shop lacks table public.archive, table public.queue");
 
-    servers.inSource(SUPERUSER, reason.replaceFirst(".* run: (.*;).*", "$1"));
+    servers.inSource(SUPERUSER, commands(reason));
     servers.createTarget("");
     assertThat(servers.restore(servers.take(), SUPERUSER)).isEmpty();
     servers.assertSame();
@@ -67,11 +73,46 @@ class ExtensionsIT {
   @Test
   void theirDataCanBeLeftOutOnPurpose() throws Exception {
     servers.inSource(SUPERUSER, QUEUE);
-    servers.follow(TwoServers.reasons(servers::take).getFirst());
+    servers.inSource(
+        SUPERUSER,
+        """
+        CREATE TABLE job (id integer) PARTITION BY RANGE (id); ALTER EXTENSION hstore ADD TABLE job;
+        CREATE TABLE job_1 PARTITION OF job DEFAULT PARTITION BY RANGE (id);
+        CREATE TABLE job_2 PARTITION OF job_1 DEFAULT; INSERT INTO job VALUES (1)
+        """);
+    String reason = TwoServers.reasons(servers::take).getFirst();
+    assertThat(reason).endsWith("leaves out these partitions: public.job_1, public.job_2.");
+    servers.follow(reason);
     assertThat(check()).isEmpty();
     Backup backup = servers.take();
-    assertThat(backup.manifest().excluded()).contains("table public.queue in shop");
+    assertThat(backup.manifest().isComplete()).isTrue();
+    assertThat(backup.manifest().excluded())
+        .contains("table public.queue in shop", "table public.job_2 in shop");
     assertThat(servers.restore(backup, SUPERUSER)).isEmpty();
+  }
+
+  @Test
+  void aMaterializedViewCountsIfItWasAddedOrIsPopulated() throws Exception {
+    // One command rewrites a view's dependencies, so it looks as if a script had created it.
+    servers.inSource(
+        SUPERUSER,
+        """
+        CREATE EXTENSION hstore; CREATE MATERIALIZED VIEW scripted AS SELECT WHERE false WITH NO DATA;
+        ALTER EXTENSION hstore ADD MATERIALIZED VIEW scripted;
+        UPDATE pg_depend SET deptype = deptype WHERE objid = 'scripted'::regclass
+        """);
+    assertThat(check()).isEmpty();
+
+    servers.inSource(
+        SUPERUSER,
+        """
+        REFRESH MATERIALIZED VIEW scripted; CREATE MATERIALIZED VIEW added AS SELECT 1 AS n;
+        ALTER EXTENSION hstore ADD MATERIALIZED VIEW added
+        """);
+    String reason = String.valueOf(check().getFirst().getMessage());
+    assertThat(reason).contains("To save materialized view public.scripted, update");
+    assertThat(commands(reason).strip())
+        .isEqualTo("ALTER EXTENSION hstore DROP MATERIALIZED VIEW public.added;");
   }
 
   private void requirePostgis() throws Exception {

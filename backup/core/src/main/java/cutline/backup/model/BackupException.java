@@ -1,5 +1,7 @@
 package cutline.backup.model;
 
+import static java.util.stream.Collectors.joining;
+
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -52,7 +54,7 @@ public final class BackupException extends Exception {
    * @param cause the underlying error, if any
    */
   public BackupException(Kind kind, String message, @Nullable Throwable cause) {
-    this(kind, List.of(message.replaceAll("\\s*\\R\\s*", " ")), cause);
+    this(kind, List.of(oneLine(message)), cause);
   }
 
   private BackupException(Kind kind, List<String> reasons, @Nullable Throwable cause) {
@@ -85,6 +87,20 @@ public final class BackupException extends Exception {
   }
 
   /**
+   * {@return a failure of the kind {@link Kind#REFUSED}, whose one reason takes several lines}
+   *
+   * @param lines what is wrong, and then what to do, with each command on a line of its own
+   */
+  public static BackupException refusedInLines(List<String> lines) {
+    String reason = lines.stream().map(BackupException::oneLine).collect(joining("\n"));
+    return new BackupException(Kind.REFUSED, List.of(reason), null);
+  }
+
+  private static String oneLine(String text) {
+    return text.replaceAll("\\s*\\R\\s*", " ");
+  }
+
+  /**
    * {@return a failure that explains a file error}
    *
    * @param what the start of the message, such as "x can't be read"
@@ -108,7 +124,7 @@ public final class BackupException extends Exception {
     return kind;
   }
 
-  /** {@return the lines of the message, one for each thing that is wrong} */
+  /** {@return the parts of the message, one for each thing that is wrong} */
   public List<String> reasons() {
     return List.of(reasons);
   }

@@ -16,8 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The data that a dump lacks because it belongs to extensions. {@code pg_dump} saves only the
- * tables and sequences that an extension has registered, and expects its script to create the
- * others again.
+ * relations that an extension has registered, and expects its script to create the others again.
  *
  * @param omissions the data that would be lost, and how to save it
  * @param leftOut names that data for a backup's summary
@@ -72,7 +71,7 @@ public record ExtensionData(List<BackupException> omissions, List<String> leftOu
     }
     session.execute("ROLLBACK TO unlocked; RELEASE unlocked");
     return new ExtensionData(
-        lost.values().stream().map(rows -> database.refused(explain(rows))).toList(), leftOut);
+        lost.values().stream().map(rows -> explain(database, rows)).toList(), leftOut);
   }
 
   /**
@@ -82,6 +81,9 @@ public record ExtensionData(List<BackupException> omissions, List<String> leftOu
   private static boolean isLost(Session session, Row relation) throws BackupException {
     if (relation.is("is_added")) {
       return true; // Even if it is empty, no script would create it again.
+    }
+    if (relation.text("type").equals("materialized view")) {
+      return relation.is("is_populated"); // Even without rows: an unpopulated one can't be read.
     }
     String oid = relation.text("oid");
     if (relation.text("type").equals("sequence")) {
@@ -106,37 +108,49 @@ public record ExtensionData(List<BackupException> omissions, List<String> leftOu
    * A table that a script creates must stay in its extension. Otherwise, the dump would create it a
    * second time, and fail to load.
    */
-  private static String explain(List<Row> lost) {
+  private static BackupException explain(Database database, List<Row> lost) {
     String extension = lost.getFirst().text("extension");
-    String commands =
-        lost.stream()
-            .filter(row -> row.is("is_added"))
-            .map(row ->
-                "ALTER EXTENSION %s DROP %s %s;"
-                    .formatted(
-                        extension, row.text("type").toUpperCase(Locale.ROOT), row.text("identity")))
-            .collect(joining(" "));
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "%s has data that pg_dump leaves out, because it belongs to extension %s: %s."
+            .formatted(
+                database,
+                extension,
+                lost.stream().map(ExtensionData::name).collect(joining(", "))));
+    List<Row> added = lost.stream().filter(row -> row.is("is_added")).toList();
+    if (!added.isEmpty()) {
+      lines.add("  To save it, have the extension's owner run:");
+    }
+    for (Row row : added) {
+      lines.add(
+          "    ALTER EXTENSION %s DROP %s %s;"
+              .formatted(
+                  extension, row.text("type").toUpperCase(Locale.ROOT), row.text("identity")));
+    }
     String scripted =
         lost.stream()
             .filter(row -> !row.is("is_added"))
             .map(ExtensionData::name)
             .collect(joining(", "));
+    if (!scripted.isEmpty()) {
+      lines.add(
+          "  To save %s, update the extension, or see \"Tables of extensions\" in docs/backup/databases.md."
+              .formatted(scripted));
+    }
     List<String> patterns =
         lost.stream()
             .map(ExtensionData::plainName)
             .map(name -> name.matches("[\\w.]+") ? name : Pattern.quote(name))
             .toList();
-    return "has data that pg_dump leaves out, because it belongs to extension %s: %s. "
-            .formatted(extension, lost.stream().map(ExtensionData::name).collect(joining(", ")))
-        + (commands.isEmpty()
-            ? ""
-            : "To save it, have the extension's owner run: %s ".formatted(commands))
-        + (scripted.isEmpty()
-            ? ""
-            : "To save %s, update the extension, or see \"Tables of extensions\" in docs/backup/databases.md. "
-                .formatted(scripted))
-        + "If you don't need this data, add \"exclude\": {\"tables\": %s} beside its \"url\""
-            .formatted(JsonMapper.shared().writeValueAsString(patterns));
+    lines.add(
+        "  If you don't need this data, add \"exclude\": {\"tables\": %s} beside its \"url\"."
+            .formatted(JsonMapper.shared().writeValueAsString(patterns)));
+    String partitions =
+        lost.stream().flatMap(row -> row.findText("partitions").stream()).collect(joining(", "));
+    if (!partitions.isEmpty()) {
+      lines.add("  That also leaves out these partitions: %s.".formatted(partitions));
+    }
+    return BackupException.refusedInLines(lines);
   }
 
   private static String name(Row relation) {

@@ -82,7 +82,7 @@ public final class Scope {
         .toList();
   }
 
-  /** Names the excluded schemas and tables, for a summary. */
+  /** Names the excluded schemas and tables, for a summary. Partitions count as tables. */
   public List<String> describeExcluded(Database database) {
     List<String> names = new ArrayList<>();
     for (DatabaseObject schema : excludedSchemas()) {
@@ -92,7 +92,7 @@ public final class Scope {
       names.add(schema.name() + " in " + database.name() + need);
     }
     excludedRelations().stream()
-        .filter(relation -> relation.isNamedIn(declared))
+        .filter(relation -> relation.isNamedIn(declared) || relation.is("table"))
         .forEach(relation -> names.add(relation.name() + " in " + database.name()));
     return names;
   }
