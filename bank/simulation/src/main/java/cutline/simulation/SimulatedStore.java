@@ -93,8 +93,8 @@ final class SimulatedStore implements Store {
     disk.commit(batch);
     byte[] state = batch.changes().get(StoreKey.STATE.key());
     if (state != null) {
-      // Only a restore deletes what is known about all peers.
-      boolean startsEpoch = batch.deletedPrefixes().contains(StoreKey.PEER.key());
+      // Only a restore deletes the logs to all peers.
+      boolean startsEpoch = batch.deletedPrefixes().contains(StoreKey.OUTBOX.key());
       oracle.committed(process, TracedCodec.tag(state), startsEpoch);
     }
     if (where != null) {
