@@ -138,7 +138,7 @@ class ExtensionsIT {
         BEGIN; DROP EXTENSION postgis_tiger_geocoder; CREATE EXTENSION postgis_tiger_geocoder;
         INSERT INTO tiger.zip_lookup_base (zip) VALUES ('02134'); COMMIT
         """);
-    assertThat(check()).singleElement().asString().contains(": table tiger.zip_lookup_base. ");
+    assertThat(check()).singleElement().asString().contains(": table tiger.zip_lookup_base.\n");
   }
 
   @Test
@@ -153,7 +153,7 @@ class ExtensionsIT {
     assertThat(TwoServers.reasons(servers::take))
         .singleElement()
         .asString()
-        .contains("postgis_tiger_geocoder: table tiger.loader_platform. ")
+        .contains("postgis_tiger_geocoder: table tiger.loader_platform.\n")
         .doesNotContain("ALTER EXTENSION");
 
     String page = Files.readString(Path.of("../../docs/backup/databases.md"));

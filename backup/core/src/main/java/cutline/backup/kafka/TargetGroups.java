@@ -100,8 +100,11 @@ record TargetGroups(RestoreJob job, Kafka kafka) {
         () -> kafka.stableOffsets(subscriptions).equals(commits) ? commits : null);
   }
 
+  /** A topic without saved records may have more partitions than the backup knows. */
   private String savedMetadata(String group, TopicPartition partition) {
-    Manifest.Topic topic = requireNonNull(job.manifest().topics().get(partition.topic()));
-    return topic.partitions().get(partition.partition()).metadata().getOrDefault(group, "");
+    var saved = requireNonNull(job.manifest().topics().get(partition.topic())).partitions();
+    return partition.partition() < saved.size()
+        ? saved.get(partition.partition()).metadata().getOrDefault(group, "")
+        : "";
   }
 }

@@ -46,7 +46,8 @@ public record Database(
 
   /** Other names aren't looked up, because they could have another address when we connect. */
   private static final Pattern LOOPBACK =
-      Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[[0:]+:0*1]):\\d+");
+      Pattern.compile(
+          "(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::ffff:127(\\.\\d{1,3}){3}]|\\[[0:]+:0*1]):\\d+");
 
   /** The driver's settings, and the environment variables that mean the same. */
   private static final Map<String, String> VARIABLES =
