@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Adds nodes to systems whose stores are directories. */
 @ExtendWith(QuietLog.class)
+@Tag("long")
 class GrowthTest {
 
   static final Path FROZEN = Path.of("src/test/frozen-data/133a6700");
@@ -213,7 +214,6 @@ class GrowthTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"new", "startFrom", "leftover startFrom"})
-  @Tag("long")
   void theLogSaysWhatIsHappening(String origin) throws IOException {
     if (origin.equals("new")) {
       found(nodes);

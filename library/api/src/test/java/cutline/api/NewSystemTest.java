@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each test starts with a saved snapshot of A and B, in which $7 is in flight from A to B. */
 @ExtendWith(QuietLog.class)
+@Tag("long")
 class NewSystemTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -297,7 +298,6 @@ class NewSystemTest {
   }
 
   @Test
-  @Tag("long")
   void aNodeThatHasMissedTheOutcomeOfARestoreConfirmsNoCall() throws IOException {
     stop();
     b = start(fresh("B", "AB"));

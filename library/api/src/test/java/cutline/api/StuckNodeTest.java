@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Code that throws an error, hangs, or can't keep up, and a node that is closed meanwhile. */
 @ExtendWith(QuietLog.class)
 @SuppressWarnings("NullAway.Init") // JUnit starts the nodes.
+@Tag("long")
 class StuckNodeTest {
 
   private static final Codec<String, String> CODEC = Codec.json(String.class, String.class);
@@ -298,7 +299,6 @@ class StuckNodeTest {
   }
 
   @Test
-  @Tag("long")
   void aHungNodeStopsItsHeartbeatAndContinuesWhenItsCodeReturns() throws IOException {
     hang();
     CompletableFuture<String> waiting = b.call((diary, _) -> diary.text);
@@ -312,7 +312,6 @@ class StuckNodeTest {
   }
 
   @Test
-  @Tag("long")
   void aHungNodeCanBeClosedAndItsCodeThenChangesNothing() throws IOException {
     hang();
     CompletableFuture<String> waiting = b.call((diary, _) -> diary.text);

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class BankConnectionTest {
 
   private static final Duration SHORT = Duration.ofMillis(300);
@@ -165,7 +166,6 @@ class BankConnectionTest {
   }
 
   @Test
-  @Tag("long")
   void aSnapshotThatWaitsForAnOfflineBranchCanBeCanceled() throws Exception {
     branches.take(bank, 1);
     branches.kill("C");

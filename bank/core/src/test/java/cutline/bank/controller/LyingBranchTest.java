@@ -42,6 +42,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class LyingBranchTest {
 
   private static final BankDefinition BANK =
@@ -210,7 +211,6 @@ class LyingBranchTest {
   }
 
   @Test
-  @Tag("long")
   void impossibleSnapshotsAreRejected() throws Exception {
     List<Consumer<SnapshotDecided.Builder>> wrongs =
         List.of(

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * test fails, it names the seed. To run only this seed, use {@code -Dcutline.seed=…}.
  */
 @Tag("repeated")
+@Tag("long")
 class RestoreWorldTest {
 
   private static final int SEEDS = 30 * Integer.getInteger("cutline.repeat", 1);
