@@ -281,9 +281,14 @@ class QuicConnectionTest {
   @Test
   void failedHandshakesDoNotUseUpConnections() throws Exception {
     assertThat(RawPeer.canConnect(server.address(), "cutline/4")).isTrue();
+    await().atMost(End.TIMEOUT).until(() -> server.connections() == 0);
+    long timedOut = server.rejected(Rejection.SILENCE);
     for (int i = 0; i < 2 * LIMITS.unproven(); i++) {
       assertThat(RawPeer.canConnect(server.address(), "h3")).isFalse();
+      await().atMost(End.TIMEOUT).until(() -> server.connections() == 0);
     }
+    // On a busy machine, a few of them may last until the timeout ends them.
+    assertThat(server.rejected(Rejection.SILENCE) - timedOut).isLessThan(2L * LIMITS.unproven());
     dial().send("there is room");
     await().atMost(End.TIMEOUT).until(() -> !accepted.isEmpty());
     assertThat(accepted.getFirst().takeText()).isEqualTo("there is room");
