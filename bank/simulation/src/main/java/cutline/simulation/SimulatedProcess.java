@@ -434,11 +434,11 @@ final class SimulatedProcess implements BugInjector.Site {
       return List.of();
     }
     return other.unacknowledgedMessages(name).stream()
-        .map(message -> ByteString.copyFrom(world.codec.encodeMessage(message)))
-        .map(bytes ->
-            new ArrivedMessage<TracedTransfer>(
-                    world.oracle.name(sender), 0, List.of(), bytes, null, new ArrayList<>())
-                .decoded(world.codec))
+        .map(message -> {
+          ByteString bytes = ByteString.copyFrom(world.codec.encodeMessage(message));
+          return new ArrivedMessage<>(
+              world.oracle.name(sender), 0, List.of(), bytes, message, new ArrayList<>());
+        })
         .toList();
   }
 

@@ -39,8 +39,8 @@ public interface Context<M> {
    *
    * <p>Use the map and its values only during the current call. If you modify a value that you have
    * read or put during this call, the modification is saved, too. The map can't hold {@code null}.
-   * The name and a key together can have up to 511 characters, and an encoded value up to 56 KiB.
-   * Otherwise, the call fails with an {@link IllegalArgumentException}.
+   * A key can have up to 512 characters, and an encoded value up to 56 KiB. Otherwise, the call
+   * fails with an {@link IllegalArgumentException}.
    *
    * <p>The keys are in their natural order. A range, such as {@code subMap("a", "b")}, is a view
    * that includes the call's own changes. Finding a key in it takes logarithmic time, but its
@@ -64,7 +64,7 @@ public interface Context<M> {
    * <p>A timer doesn't wait for messages in flight. After an outage or a restore, an overdue
    * timeout can fire before an answer that was sent in time, so expect that answer afterwards.
    *
-   * @param key any text of up to 497 characters; it needn't be a key of a map
+   * @param key any text of up to 512 characters; it needn't be a key of a map
    * @param time when the timer is due. Timers fire in the order of their times, which may be in the
    *     past
    * @throws IllegalArgumentException if the key is too long, or isn't valid Unicode

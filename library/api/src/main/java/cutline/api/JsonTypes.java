@@ -93,9 +93,16 @@ final class JsonTypes {
       }
     } else if (raw == Object.class) {
       throw refusal(path, raw, "could be anything: declare the full type in a record");
+    } else if (isKotlin(raw)) {
+      throw refusal(path, raw, "is not a record: annotate a Kotlin data class with @JvmRecord");
     } else {
       throw refusal(path, raw, "is not a record, sealed interface, collection or plain value");
     }
+  }
+
+  private static boolean isKotlin(Class<?> type) {
+    return Stream.of(type.getAnnotations())
+        .anyMatch(each -> each.annotationType().getName().equals("kotlin.Metadata"));
   }
 
   private void checkKey(JavaType type, String path) {

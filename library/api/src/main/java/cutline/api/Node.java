@@ -179,7 +179,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   /**
    * Takes a {@link #snapshot}, but leaves the keyed state in the nodes' stores. So a checkpoint is
-   * cheap even with many keys, but doesn't survive the loss of a store.
+   * cheap even with many keys, but doesn't survive the loss of a store. It decodes nothing, so it
+   * also works with a message that can't be decoded.
    *
    * @param timeout how long to wait for all nodes, from zero to one day
    * @return a future with the id for {@link #restore}. If some nodes don't answer in time or the
@@ -371,6 +372,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     @Override
     public void measuredTimers(long earliest) {
       gauges.earliestTimer = earliest;
+    }
+
+    @Override
+    public boolean needsContent(String request) {
+      return snapshots.needsContent(request);
     }
 
     @Override

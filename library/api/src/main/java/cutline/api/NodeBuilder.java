@@ -191,7 +191,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * seconds. A hung node logs its thread's stack, isn't {@linkplain Node#isUp up}, and lets a
    * {@link #standby} take over. If none does, the node continues when the code returns. A message
    * or timer whose handler never returns is {@linkplain BlockedChannel blocked} in the next
-   * process.
+   * process. Loading or restoring a large state isn't a hang, however long it takes.
    *
    * @throws IllegalArgumentException if the timeout is less than a second
    */

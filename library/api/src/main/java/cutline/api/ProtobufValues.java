@@ -2,6 +2,7 @@ package cutline.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -37,6 +38,11 @@ final class ProtobufValues {
     if (maxNesting < 0) {
       throw new IOException("its nesting is too deep");
     }
+    Class<?> type = message.getClass();
+    if (!type.getModule().isExported(type.getPackageName(), Message.class.getModule())) {
+      requireRoundTrip(message, maxNesting);
+      return;
+    }
     if (message.getUnknownFields().getSerializedSize() > 0) {
       requireUnderstood(message);
     }
@@ -49,6 +55,20 @@ final class ProtobufValues {
           requireValue(message, field, values.get(i), before, maxNesting);
         }
       }
+    }
+  }
+
+  /**
+   * Protocol Buffers reads fields by reflection, which fails if a module exports its classes only
+   * to Cutline. Such a message is encoded and parsed instead, which is slower.
+   */
+  private static void requireRoundTrip(Message message, int maxNesting) throws IOException {
+    CodedInputStream in = message.toByteString().newCodedInput();
+    in.setRecursionLimit(maxNesting);
+    Message copy = message.getParserForType().parsePartialFrom(in);
+    requireUnderstood(message);
+    if (!copy.equals(message)) {
+      throw new IOException("it has a string that isn't valid Unicode");
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -35,8 +36,12 @@ final class Requests<S, M> {
   private static final int RESULT_THREADS = 4;
 
   private final Engine<S, M> engine;
+
+  /** The context class loader of the thread that has started the node. */
+  private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
   private final ForkJoinPool results =
-      new ForkJoinPool(RESULT_THREADS, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, true);
+      new ForkJoinPool(RESULT_THREADS, this::newResultThread, null, true);
   private final ScheduledThreadPoolExecutor timer =
       new ScheduledThreadPoolExecutor(
           1,
@@ -52,6 +57,16 @@ final class Requests<S, M> {
   Requests(Engine<S, M> engine) {
     this.engine = engine;
     timer.setRemoveOnCancelPolicy(true);
+  }
+
+  /**
+   * A pool's threads get the system's class loader, which can't see the program's classes if those
+   * are in a Spring Boot jar or a servlet container.
+   */
+  private ForkJoinWorkerThread newResultThread(ForkJoinPool pool) {
+    ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool);
+    thread.setContextClassLoader(loader);
+    return thread;
   }
 
   /** Runs an action when a timeout has expired, and then repeatedly until the future is done. */

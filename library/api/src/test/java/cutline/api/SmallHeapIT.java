@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node can restart and restore in the heap in which it ran. B runs in a JVM with 128 MB. */
 @Tag("long")
@@ -24,6 +26,7 @@ class SmallHeapIT {
   private static final int KEYS = 1_400;
   private static final int VALUE_BYTES = 50_000;
   private static final String LONG_KEYS = "add long keys";
+  private static final String CLEAR = "clear";
 
   /** Stores a large value under {@code key}, or replies with the stored one if there is none. */
   record Note(int key, String text) {}
@@ -41,6 +44,8 @@ class SmallHeapIT {
         reply.complete(note.text());
       } else if (note.text().isEmpty()) {
         context.send(from, new Note(0, values.getOrDefault("" + note.key(), "?").substring(0, 1)));
+      } else if (note.text().equals(CLEAR)) {
+        values.clear();
       } else if (note.text().equals(LONG_KEYS)) {
         IntStream.range(0, 90).forEach(i -> values.put("%250d%250d".formatted(note.key(), i), ""));
       } else {
@@ -185,12 +190,14 @@ class SmallHeapIT {
     assertThat(firstLetterOfLastValue()).isEqualTo("?");
   }
 
-  @Test
-  void keyedStateThatFillsMoreThanHalfOfTheHeapIsRestoredAfterEveryValueHasChanged()
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void keyedStateThatFillsMoreThanHalfOfTheHeapIsRestoredAfterEveryValueHasChanged(int clears)
       throws Exception {
     send(KEYS, "a");
     assertThat(firstLetterOfLastValue()).isEqualTo("a");
     String snapshot = a.snapshot(TIMEOUT).join().id();
+    send(clears, CLEAR);
     send(KEYS, "b");
     assertThat(firstLetterOfLastValue()).isEqualTo("b");
 

@@ -2,10 +2,9 @@ package cutline.runtime;
 
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
-import cutline.runtime.encoding.MalformedException;
-import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.store.StoreKey;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,15 +27,14 @@ public record ArrivedMessage<M>(
     List<SnapshotId> inFlight)
     implements Trigger {
 
-  /** Returns a freshly decoded copy, whose {@code message} is {@code null} if decoding fails. */
-  public ArrivedMessage<M> decoded(MessageCodec<?, M> codec) {
-    M decoded;
-    try {
-      decoded = codec.decodeMessage(bytes.toByteArray());
-    } catch (MalformedException e) {
-      decoded = null; // The attempt to deliver the message reports the reason.
-    }
+  /** Returns the same message with this decoded content, or without any. */
+  public ArrivedMessage<M> with(@Nullable M decoded) {
     return new ArrivedMessage<>(from, entry, carried, bytes, decoded, inFlight);
+  }
+
+  /** Returns whether a restore has brought this message back. */
+  public boolean isRestored() {
+    return entry < 0;
   }
 
   /**
@@ -46,14 +44,25 @@ public record ArrivedMessage<M>(
    */
   @Override
   public String poisonKey() {
-    return StoreKey.POISON_MESSAGE.key((message == null ? "undecoded " : "") + entry + " " + from);
+    return StoreKey.POISON_MESSAGE.key(key(entry));
+  }
+
+  /** Like {@link #poisonKey}, but the same for all messages with this sender and content. */
+  public String contentKey() {
+    CRC32C checksum = new CRC32C();
+    checksum.update(bytes.asReadOnlyByteBuffer());
+    return StoreKey.POISON_CONTENT.key(key(checksum.getValue()));
+  }
+
+  private String key(long number) {
+    return (message == null ? "undecoded " : "") + number + " " + from;
   }
 
   @Override
   public String description() {
     return "%s from %s (%s, %,d bytes)"
         .formatted(
-            entry > 0 ? "message " + entry : "a restored message",
+            isRestored() ? "a restored message" : "message " + entry,
             from,
             message == null ? "not decoded" : message.getClass().getTypeName(),
             bytes.size());

@@ -1,5 +1,7 @@
 package cutline.runtime;
 
+import java.util.List;
+
 /**
  * A message or a timer that makes the engine call the application.
  *
@@ -8,12 +10,17 @@ package cutline.runtime;
  * process commits a <i>poison record</i> for it, and later processes block it until a user steps
  * in.
  */
-public interface Trigger {
+public non-sealed interface Trigger extends Blame {
 
   /**
    * Returns the store's key for this trigger's poison record. It stays the same across restarts.
    */
   String poisonKey();
+
+  @Override
+  default List<String> poisonKeys() {
+    return List.of(poisonKey());
+  }
 
   /**
    * Describes this trigger for the log. The application may be hung, so this calls none of its

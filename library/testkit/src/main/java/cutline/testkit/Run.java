@@ -29,7 +29,7 @@ final class Run<S, M> {
   static <S, M> void make(World<S, M> world, Consumer<Scenario<S, M>> setUp) {
     try {
       new Run<>(world).run(setUp);
-    } catch (RuntimeException | AssertionError e) {
+    } catch (Exception | AssertionError e) {
       var unused = world.fail("the test throws " + e, e);
     }
   }
@@ -113,7 +113,7 @@ final class Run<S, M> {
         if (rule.holds().test(snapshot)) {
           continue;
         }
-      } catch (RuntimeException | AssertionError e) {
+      } catch (Exception | AssertionError e) {
         thrown = e;
       }
       String detail =

@@ -148,7 +148,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
         // The steps already show the crash.
       } catch (RefusedException e) {
         world.log("refusal", "%s refuses an answer: %s".formatted(name, e.getMessage()));
-      } catch (RuntimeException e) {
+      } catch (Exception e) {
         world.unexpected("an answer to " + name + " failed", e);
       }
     }

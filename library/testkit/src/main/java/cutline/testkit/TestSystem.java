@@ -255,7 +255,7 @@ public final class TestSystem<S, M> {
           world.countCall();
           try {
             world.attempt("a later request", action);
-          } catch (RuntimeException | AssertionError e) {
+          } catch (Exception | AssertionError e) {
             throw world.fail("a later action throws " + e, e);
           }
         });

@@ -92,7 +92,7 @@ final class Tracer<S, M> implements Application<S, M> {
       lastState = state;
       world.tally.callsAfterSetUp += world.faults == null ? 0 : 1;
       return result;
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
       call.effects.add("throws");
       call.text.append(", and throws ").append(e);
       throw e;
@@ -125,7 +125,7 @@ final class Tracer<S, M> implements Application<S, M> {
   private byte @Nullable [] encodedState() {
     try {
       return world.codec.encodeState(capture()).clone();
-    } catch (RuntimeException | StackOverflowError e) {
+    } catch (Exception | StackOverflowError e) {
       return null;
     }
   }

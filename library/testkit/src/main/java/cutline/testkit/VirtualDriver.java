@@ -171,7 +171,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
       plan(engine.hasMail() ? world.scheduler.now() : engine.nextStep());
     } catch (CrashingStore.Crash crash) {
       crash(" " + crash.getMessage());
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
       throw world.fail("%s stops because of %s".formatted(name, e), e);
     } finally {
       world.isInStep = false;
@@ -262,6 +262,11 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
   }
 
   private final class Listener implements NodeListener<S, M> {
+    @Override
+    public boolean needsContent(String request) {
+      return snapshots.needsContent(request);
+    }
+
     @Override
     public void decided(String request, DecidedSnapshot<S, M> decided) {
       snapshots.decided(request, decided);

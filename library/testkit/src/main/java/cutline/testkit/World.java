@@ -205,8 +205,14 @@ final class World<S, M> implements InstantSource {
     try {
       return done.join();
     } catch (CompletionException e) {
-      throw Adapters.forUser(e) instanceof RuntimeException cause ? cause : e;
+      throw World.<RuntimeException>undeclared(Adapters.forUser(e));
     }
+  }
+
+  /** Passes an exception on as the user's code has thrown it, even if it is a checked one. */
+  @SuppressWarnings("unchecked") // The cast must not be checked.
+  private static <E extends Throwable> E undeclared(Throwable thrown) throws E {
+    throw (E) thrown;
   }
 
   /** Runs events until the condition holds, but for at most this many nanoseconds. */

@@ -40,14 +40,16 @@ public final class Snapshots<S, M> {
     default void failIfStuck(CompletableFuture<?> result, Duration timeout) {}
   }
 
+  private record Request<S, M>(
+      CompletableFuture<DecidedSnapshot<S, M>> result, boolean needsContent) {}
+
   private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(30);
 
   private final Actions<S, M> actions;
   private final Codec<S, M> codec;
   private final Set<String> others;
   private final Supplier<String> requestIds;
-  private final Map<String, CompletableFuture<DecidedSnapshot<S, M>>> snapshots =
-      new ConcurrentHashMap<>();
+  private final Map<String, Request<S, M>> snapshots = new ConcurrentHashMap<>();
 
   private final Map<String, CompletableFuture<@Nullable Void>> restores = new ConcurrentHashMap<>();
 
@@ -62,7 +64,7 @@ public final class Snapshots<S, M> {
 
   /** See {@link Node#checkpoint}. */
   public CompletableFuture<String> checkpoint(Duration timeout) {
-    return take(timeout)
+    return take(timeout, /* needsContent= */ false)
         .thenApply(decided ->
             new TaggedId(decided.tag(), Objects.requireNonNull(decided.snapshot().id()))
                 .toString());
@@ -70,13 +72,14 @@ public final class Snapshots<S, M> {
 
   /** See {@link Node#snapshot}. */
   public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
-    return take(timeout).thenCompose(decided -> withKeyedState(decided, timeout));
+    return take(timeout, /* needsContent= */ true)
+        .thenCompose(decided -> withKeyedState(decided, timeout));
   }
 
-  private CompletableFuture<DecidedSnapshot<S, M>> take(Duration timeout) {
+  private CompletableFuture<DecidedSnapshot<S, M>> take(Duration timeout, boolean needsContent) {
     String request = requestIds.get();
     CompletableFuture<DecidedSnapshot<S, M>> taken = new CompletableFuture<>();
-    snapshots.put(request, taken);
+    snapshots.put(request, new Request<>(taken, needsContent));
     actions.start(
         taken,
         access -> {
@@ -133,18 +136,25 @@ public final class Snapshots<S, M> {
     return !restores.isEmpty();
   }
 
+  /** Answers {@link NodeListener#needsContent}. */
+  public boolean needsContent(String request) {
+    Request<S, M> pending = snapshots.get(request);
+    return pending != null && pending.needsContent();
+  }
+
   /** Must be told of each {@link NodeListener#decided}. */
   public void decided(String request, DecidedSnapshot<S, M> decided) {
-    CompletableFuture<DecidedSnapshot<S, M>> future = snapshots.get(request);
+    Request<S, M> pending = snapshots.get(request);
     SnapshotResult<S, M> snapshot = decided.snapshot();
 
-    if (future != null && snapshot.isComplete()) {
-      future.complete(decided);
-    } else if (future != null) {
+    if (pending != null && snapshot.isComplete()) {
+      pending.result().complete(decided);
+    } else if (pending != null) {
       Reason reason =
           snapshot.status() == SnapshotStatus.INCOMPLETE ? Reason.TIMED_OUT : Reason.FAILED;
-      future.completeExceptionally(
-          new RefusedException(reason, "no snapshot: " + snapshot.reason()));
+      pending
+          .result()
+          .completeExceptionally(new RefusedException(reason, "no snapshot: " + snapshot.reason()));
     }
   }
 

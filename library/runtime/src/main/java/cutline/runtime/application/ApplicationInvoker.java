@@ -4,15 +4,18 @@ import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.ArrivedMessage;
+import cutline.runtime.Blame;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.EngineRefusedException.Kind;
+import cutline.runtime.Progress;
 import cutline.runtime.Sender;
 import cutline.runtime.Trigger;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
 import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.keyed.KeyedMaps;
 import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.listener.ProcessEvent;
@@ -22,12 +25,12 @@ import cutline.runtime.process.NodeContext;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -42,7 +45,10 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
 
   private final NodeContext<S, M> context;
   private final BufferedStore store;
+  private final UserCode<S, M> userCode;
   private final EngineApplication<S, M> application;
+  private final MessageCodec<S, M> codec;
+  private final PoisonRecords poison;
   private final PeerSet peers;
   private final Supplier<SnapshotMachine<?>> machine;
   private final CommittedEventReporter<S, M> events;
@@ -53,6 +59,12 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
 
   /** The encoded state that {@link #save} last wrote; {@code null} before its first call. */
   private byte @Nullable [] saved;
+
+  /** The size of the state in the store, which may be from an earlier process. */
+  private int savedSize;
+
+  /** Whether a {@linkplain PoisonRecords suspect} has run in this step. */
+  private boolean hasRunSuspect;
 
   /** A broken invariant that was thrown into the application's code, which may have caught it. */
   private @Nullable AssertionError broken;
@@ -85,6 +97,8 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   /** Gives the application its stored state, if there is one. */
   ApplicationInvoker(
       NodeContext<S, M> context,
+      UserCode<S, M> userCode,
+      PoisonRecords poison,
       PeerSet peers,
       Supplier<SnapshotMachine<?>> machine,
       CommittedEventReporter<S, M> events,
@@ -92,12 +106,15 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
       throws Store.StoreException {
     this.context = context;
     this.store = context.store();
-    this.application = context.application();
+    this.userCode = userCode;
+    this.application = userCode.application();
+    this.codec = userCode.codec();
+    this.poison = poison;
     this.peers = peers;
     this.machine = machine;
     this.events = events;
     this.keyed = keyed;
-    this.maps = new KeyedMaps(keyed, context.codec(), guard);
+    this.maps = new KeyedMaps(keyed, codec, guard);
     for (int receiver : context.topology().outgoing(context.self())) {
       receivers.put(context.topology().name(receiver), peers.get(receiver));
     }
@@ -111,14 +128,14 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   public @Nullable Exception deliver(ArrivedMessage<M> arrival) {
     deliveringFrom = arrival.from();
     try {
-      return attempt(
+      return transact(
           arrival,
           () -> {
             String from = arrival.from();
             M message = arrival.message();
             if (message == null) {
               // Throws the exception that says why the message can't be decoded.
-              message = context.codec().decodeMessage(arrival.bytes().toByteArray());
+              message = codec.decodeMessage(arrival.bytes().toByteArray());
             }
             Optional<String> rejectionReason = application.rejectionReason(from, message);
             if (rejectionReason.isPresent()) {
@@ -133,39 +150,43 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
 
   /** Like {@link #deliver}, for a timer's handler or, without a trigger, any other action. */
   public @Nullable Exception call(@Nullable Trigger trigger, Runnable action) {
-    return attempt(trigger, action::run);
+    return transact(trigger, action::run);
   }
 
-  private interface Action {
-    void run() throws Exception;
-  }
-
-  /**
-   * Runs an action as a transaction, and shows it in {@code Progress}. If it throws an {@link
-   * Error}, its activity stays current on purpose: that tells the watchdog which message or timer
-   * is poison.
-   */
-  private @Nullable Exception attempt(@Nullable Trigger trigger, Action action) {
-    context.progress().begin(trigger);
-    Exception failure = transact(action);
-    context.progress().beginOwnWork();
-    return failure;
-  }
-
-  private @Nullable Exception transact(Action action) {
-    mark();
+  private @Nullable Exception transact(@Nullable Trigger trigger, UserCode.Action action) {
+    boolean isSuspect = trigger != null && poison.isSuspect(trigger);
+    hasRunSuspect |= isSuspect;
+    mark(trigger);
     Thread outer = guard.admit(Thread.currentThread());
     try {
-      action.run();
-      keep();
-      return null;
+      userCode.run(
+          trigger,
+          () -> {
+            action.run();
+            keep();
+          });
     } catch (Exception e) {
       guard.admit(null); // The application must not add anything while it is being undone.
-      undo();
+      undo(trigger);
       return e;
     } finally {
       guard.admit(outer);
     }
+    if (trigger != null) {
+      poison.succeeded(trigger);
+      Progress progress = context.progress();
+      Blame.Suspects earlier = progress.stepBlame() instanceof Blame.Suspects all ? all : null;
+      progress.blameStepOn(isSuspect ? trigger : new Blame.Suspects(trigger, earlier));
+    }
+    return null;
+  }
+
+  /**
+   * Returns whether the step must commit before it runs another message or timer. That is so after
+   * a suspect, which would otherwise share the blame again.
+   */
+  public boolean mustCommit() {
+    return hasRunSuspect;
   }
 
   /**
@@ -178,9 +199,9 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     if (captured == null) {
       throw new IllegalArgumentException("a state can't be null");
     }
-    context.codec().checkState(captured);
+    codec.checkState(captured);
     byte[] current =
-        context.codec().skipsRoundTripCheck() ? encoded : context.codec().encodeState(captured);
+        codec.skipsRoundTripCheck() && !hasRunSuspect ? encoded : codec.encodeState(captured);
     maps.apply();
     encoded = current;
   }
@@ -191,8 +212,12 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
    * are then undone.
    */
   public void savepoint() {
-    keep();
-    mark();
+    try {
+      userCode.run(null, this::keep);
+    } catch (Exception e) {
+      throw e instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(e);
+    }
+    mark(null);
   }
 
   /** Remembers a broken invariant that is about to be thrown at the application, and returns it. */
@@ -202,7 +227,8 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   }
 
   /** Prevents the commit after a broken invariant, even if the application has caught the error. */
-  public void rethrowBrokenInvariant() {
+  void endStep() {
+    hasRunSuspect = false;
     if (broken != null) {
       throw broken;
     }
@@ -213,9 +239,9 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   }
 
   /** Sets the point that {@link #undo} returns to. */
-  private void mark() {
-    if (context.codec().skipsRoundTripCheck()) {
-      state = application.capture();
+  private void mark(@Nullable Trigger trigger) {
+    if (codec.skipsRoundTripCheck()) {
+      state = userCode.callOrStop(trigger, "capturing the state", application::capture);
     }
     if (!sentTo.isEmpty()) {
       sentTo.clear();
@@ -224,7 +250,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     reported = events.count();
   }
 
-  private void undo() {
+  private void undo(@Nullable Trigger trigger) {
     while (!sentTo.isEmpty()) {
       Peer peer = sentTo.pop();
       peer.withdrawMessage();
@@ -232,46 +258,45 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     }
     events.undo(reported);
     context.afterCommit().undoTo(actions);
-    S earlier = context.codec().skipsRoundTripCheck() ? state : decoded(encoded);
-    if (earlier != null) {
-      application.restore(earlier);
-    }
+    userCode.callOrStop(
+        trigger,
+        "undoing a failed call",
+        () -> {
+          application.restore(
+              codec.skipsRoundTripCheck()
+                  ? Objects.requireNonNull(state)
+                  : codec.decodeState(encoded));
+          return true;
+        });
     maps.discard();
-  }
-
-  private S decoded(byte[] bytes) {
-    try {
-      return context.codec().decodeState(bytes);
-    } catch (MalformedException e) {
-      throw new AssertionError("the codec can't read the state that it wrote", e);
-    }
   }
 
   /** Adds the application's changes to the next commit, and returns whether there were any. */
   public boolean save() {
-    byte[] current = context.codec().encodeState(application.capture());
+    byte[] current = userCode.encodeState(userCode.capture());
     boolean isChanged = !Arrays.equals(current, saved);
     if (isChanged) {
+      store.putChunks(StoreKey.STATE.key(), current, savedSize);
       saved = current;
-      store.put(StoreKey.STATE.key(), current);
+      savedSize = current.length;
     }
     return keyed.save() || isChanged;
   }
 
   private void load() throws Store.StoreException {
-    List<byte[]> stored = new ArrayList<>();
-    store.scan(StoreKey.STATE.key(), (key, value) -> stored.add(value));
+    byte[] stored = store.getChunks(StoreKey.STATE.key());
     try {
-      for (byte[] value : stored) {
-        application.restore(context.codec().decodeState(value));
+      if (stored != null) {
+        savedSize = stored.length;
+        userCode.run(null, () -> application.restore(codec.decodeState(stored)));
       }
-    } catch (MalformedException | IllegalArgumentException e) {
+    } catch (Exception e) {
       throw new Store.StoreException(
           "this version of the program can't read the stored state (%s): start the version that wrote it"
-              .formatted(e.getMessage()),
+              .formatted(Objects.requireNonNullElse(e.getMessage(), e)),
           e);
     }
-    keep();
+    savepoint();
   }
 
   @Override
@@ -291,7 +316,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     } else if (peer.isUnderPressure(now) && !deliveringFrom.equals(context.name())) {
       peers.get(deliveringFrom).causedReplyTo(peer);
     }
-    byte[] encoded = WireMessages.requireFit(context.codec().encodeMessage(message));
+    byte[] encoded = WireMessages.requireFit(codec.encodeMessage(message));
     List<SnapshotId> carried = machine.get().messageSent(peer.index());
     long due = now + context.config().messageDelay().getAsLong();
     long number = peer.appendMessage(context.topology(), carried, encoded, due);
@@ -346,8 +371,8 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     guard.requireCall();
     context.afterCommit(() -> {
       try {
-        action.run();
-      } catch (RuntimeException e) {
+        userCode.run(null, action::run);
+      } catch (Exception e) {
         context.listener().failed("a post-commit action failed", e);
       }
     });

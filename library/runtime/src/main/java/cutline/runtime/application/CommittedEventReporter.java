@@ -17,6 +17,7 @@ import cutline.runtime.time.Deadlines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,15 +102,15 @@ public final class CommittedEventReporter<S, M> {
     count = earlier;
   }
 
-  boolean hasListeners() {
+  public boolean hasListeners() {
     return context.watcher().get() != null || context.observer() != null;
   }
 
   /** Reports that the process has resumed after a restart or a restore. */
-  public void reportStart() {
-    if (local.isResumed()) {
+  public void reportStart(Supplier<S> state) {
+    if (local.isResumed() && hasListeners()) {
       SnapshotId unseen = local.epoch() == reportedEpoch ? null : local.restored();
-      report(new ProcessEvent.Resumed<>(context.application().capture(), unseen));
+      report(new ProcessEvent.Resumed<>(state.get(), unseen));
     }
   }
 

@@ -7,21 +7,31 @@ import cutline.runtime.channel.Link;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.time.StepClock;
+import java.time.Duration;
 
 /**
- * Pauses a slow application, so that the process can reconnect to its peers.
+ * Makes deliveries, ticks and timers wait, so that the process can reconnect to its peers. A
+ * handshake takes several steps, so the application can keep it from finishing, in two ways:
  *
- * <p>A handshake takes several steps. If a slow handler fills each of them, the handshake times
- * out, again and again. So if a peer is disconnected after a very slow step, deliveries, ticks and
- * timers wait until a handshake has had time to finish.
+ * <ul>
+ *   <li>If a slow handler fills each step, the handshake times out, again and again. So a pause
+ *       follows a very slow step, if a peer is disconnected.
+ *   <li>The members of a restore learn its decision from the handshake, and refuse all calls until
+ *       then. If a restored message hung the coordinator first, they would wait forever. So the
+ *       coordinator pauses until it has announced the decision.
+ * </ul>
  */
 public final class Pause {
 
   private static final long DURATION = 2 * Link.MAX_REDIAL_DELAY;
 
+  /** A member that takes longer has probably crashed, and will learn the decision at its start. */
+  private static final long MAX_ANNOUNCEMENT = Duration.ofSeconds(5).toNanos();
+
   private final NodeContext<?, ?> context;
   private final PeerSet peers;
   private long endsAt = AT_ONCE;
+  private boolean isAnnouncing;
 
   public Pause(NodeContext<?, ?> context, PeerSet peers) {
     this.context = context;
@@ -31,8 +41,31 @@ public final class Pause {
   public void beginIfTooSlow(long now) {
     StepClock clock = context.step().clock();
     if (clock.isVerySlow() && !peers.areAllConnected()) {
-      endsAt = now + clock.elapsed() + DURATION;
+      endsAt = Math.max(endsAt, now + clock.elapsed() + DURATION);
     }
+  }
+
+  /** Begins the coordinator's pause, which lasts until all members have reconnected. */
+  public void beginAnnouncement(long now) {
+    isAnnouncing = true;
+    endsAt = now + MAX_ANNOUNCEMENT;
+  }
+
+  /** Ends the coordinator's pause if that is due, and returns whether it was. */
+  public boolean endAnnouncement(long now) {
+    if (dueAt() > now) {
+      return false;
+    }
+    isAnnouncing = false;
+    endsAt = AT_ONCE;
+    return true;
+  }
+
+  public long dueAt() {
+    if (!isAnnouncing) {
+      return NEVER;
+    }
+    return peers.areAllConnected() ? AT_ONCE : endsAt;
   }
 
   /** Returns when messages may be delivered again. That time has usually passed. */

@@ -3,6 +3,7 @@ package cutline.runtime.application;
 import static cutline.runtime.time.Deadlines.AT_ONCE;
 import static cutline.runtime.time.Deadlines.NEVER;
 
+import cutline.runtime.EngineApplication;
 import cutline.runtime.process.NodeContext;
 import java.time.Duration;
 
@@ -12,17 +13,19 @@ public final class Ticks<M> {
   private static final long RETRY_DELAY = Duration.ofSeconds(1).toNanos();
 
   private final NodeContext<?, M> context;
+  private final EngineApplication<?, M> application;
 
   /** The earliest time for the next tick, after one has thrown an exception. */
   private long retryAt = AT_ONCE;
 
-  public Ticks(NodeContext<?, M> context) {
+  public Ticks(NodeContext<?, M> context, UserCode<?, M> userCode) {
     this.context = context;
+    this.application = userCode.application();
   }
 
   public long dueAt(Transactions<?, M> transactions) {
     long earliest = Math.max(retryAt, transactions.pause().earliestTimer());
-    return earliest == NEVER ? NEVER : Math.max(context.application().nextTick(), earliest);
+    return earliest == NEVER ? NEVER : Math.max(application.nextTick(), earliest);
   }
 
   public void runDue(Transactions<?, M> transactions, long now) {
@@ -30,7 +33,7 @@ public final class Ticks<M> {
       return;
     }
     ApplicationInvoker<?, M> invoker = transactions.invoker();
-    Exception failure = invoker.call(null, () -> context.application().tick(now, invoker));
+    Exception failure = invoker.call(null, () -> application.tick(now, invoker));
     if (failure != null) {
       retryAt = now + RETRY_DELAY;
       String undone = "a call to the application's tick method was undone";

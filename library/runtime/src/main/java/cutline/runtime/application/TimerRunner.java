@@ -4,21 +4,20 @@ import static cutline.runtime.time.Deadlines.AT_ONCE;
 import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.runtime.DueTime;
+import cutline.runtime.EngineApplication;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.keyed.TimerQueue;
 import cutline.runtime.keyed.TimerQueue.Timer;
 import cutline.runtime.listener.Warning;
 import cutline.runtime.process.NodeContext;
-import cutline.runtime.store.Store;
-import cutline.runtime.store.StoreKey;
 import cutline.runtime.time.StepClock;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 
@@ -41,10 +40,15 @@ public final class TimerRunner<M> {
   private static final int MAX_FAILED_RETRIES = 1_000;
 
   private final NodeContext<?, M> context;
+  private final EngineApplication<?, M> application;
   private final ApplicationInvoker<?, M> invoker;
   private final KeyedState keyed;
   private final TimerQueue queue;
   private final PoisonRecords poison;
+
+  /** The keys of the timers that were blocked at the last {@link #deleteOldRecords}. */
+  private final Set<String> recorded = new TreeSet<>();
+
   private final Pause pause;
 
   private boolean hasWaitedForCommit;
@@ -54,17 +58,25 @@ public final class TimerRunner<M> {
   private long secondEnds = AT_ONCE;
 
   TimerRunner(
-      NodeContext<?, M> context, ApplicationInvoker<?, M> invoker, KeyedState keyed, Pause pause)
-      throws Store.StoreException {
+      NodeContext<?, M> context,
+      EngineApplication<?, M> application,
+      PoisonRecords poison,
+      ApplicationInvoker<?, M> invoker,
+      KeyedState keyed,
+      Pause pause) {
+    this.application = application;
     this.pause = pause;
     this.context = context;
     this.invoker = invoker;
     this.keyed = keyed;
     this.queue = keyed.timers();
-    this.poison = new PoisonRecords(context.store(), StoreKey.POISON_TIMER);
-    for (String poisonKey : poison.keys()) {
-      Timer timer = keyed.timer(StoreKey.POISON_TIMER.rest(poisonKey));
-      if (timer != null) {
+    this.poison = poison;
+    for (String key : poison.timers()) {
+      Timer timer = keyed.timer(key);
+      if (timer == null) {
+        poison.removeTimer(key);
+      } else if (!poison.isSuspect(timer)) {
+        recorded.add(key);
         queue.block(timer);
         context.warn(
             new Warning(
@@ -77,10 +89,10 @@ public final class TimerRunner<M> {
 
   /** Deletes the poison records of the timers that have been retried or canceled. */
   void deleteOldRecords() {
-    if (poison.keys().size() > queue.blocked().size()) {
-      List<String> old = new ArrayList<>(poison.keys());
-      queue.blocked().forEach(timer -> old.remove(timer.poisonKey()));
-      old.forEach(poison::remove);
+    if (recorded.size() > queue.blocked().size()) {
+      Set<String> blocked = blocked().keySet();
+      recorded.stream().filter(key -> !blocked.contains(key)).forEach(poison::removeTimer);
+      recorded.retainAll(blocked);
     }
   }
 
@@ -119,7 +131,7 @@ public final class TimerRunner<M> {
     if (first == null) {
       return nextRetry();
     }
-    long time = context.application().timerClock(now);
+    long time = application.timerClock(now);
     long due = now + (Math.max(first.due(), time) - time);
     return Math.min(due < now ? NEVER : due, nextRetry()); // The sum may overflow.
   }
@@ -151,7 +163,10 @@ public final class TimerRunner<M> {
     StepClock clock = context.step().clock();
     long end = clock.elapsed() + StepClock.TARGET;
     int count = 0;
-    while (count < MAX_PER_STEP && work.getAsBoolean() && clock.elapsed() <= end) {
+    while (count < MAX_PER_STEP
+        && !invoker.mustCommit()
+        && work.getAsBoolean()
+        && clock.elapsed() <= end) {
       count++;
     }
   }
@@ -159,7 +174,7 @@ public final class TimerRunner<M> {
   /** Fires the first timer, and returns whether it was due. */
   private boolean fireNext(long now) {
     Timer first = queue.first();
-    if (first == null || first.due() > context.application().timerClock(now)) {
+    if (first == null || first.due() > application.timerClock(now)) {
       return false;
     } else if (keyed.isUnsaved(first.entry())) {
       hasWaitedForCommit = true;
@@ -191,7 +206,7 @@ public final class TimerRunner<M> {
             timer,
             () -> {
               invoker.keyedState(DueTime.MAP, DueTime.class).remove(key);
-              context.application().onTimer(key, invoker);
+              application.onTimer(key, invoker);
             });
     if (failure != null) {
       queue.failed(timer, now);

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
  * runs.
  */
 public record Transactions<S, M>(
+    UserCode<S, M> userCode,
     ApplicationInvoker<S, M> invoker,
     UndeliveredMessages<M> undelivered,
     TimerRunner<M> timers,
@@ -26,25 +27,28 @@ public record Transactions<S, M>(
    */
   public static <S, M> Transactions<S, M> load(
       NodeContext<S, M> context,
+      UserCode<S, M> userCode,
       LocalProcess local,
       PeerSet peers,
       KeyedState keyed,
       Supplier<SnapshotMachine<?>> machine)
       throws Store.StoreException {
     var events = new CommittedEventReporter<>(context, local);
-    var invoker = new ApplicationInvoker<>(context, peers, machine, events, keyed);
+    var poison = new PoisonRecords(context.store());
+    var invoker =
+        new ApplicationInvoker<>(context, userCode, poison, peers, machine, events, keyed);
     // This commits, so it comes after the invoker has read the state. A program that can't read the
     // state must leave the store as it was, and must not fence a process that can.
     keyed.finishRestore();
-    var undelivered = new UndeliveredMessages<>(context, invoker, events);
     Pause pause = new Pause(context, peers);
-    var timers = new TimerRunner<>(context, invoker, keyed, pause);
-    return new Transactions<>(invoker, undelivered, timers, pause, events);
+    var undelivered = new UndeliveredMessages<>(context, userCode, poison, invoker, events, pause);
+    var timers = new TimerRunner<>(context, userCode.application(), poison, invoker, keyed, pause);
+    return new Transactions<>(userCode, invoker, undelivered, timers, pause, events);
   }
 
   /** Call this in each step, after the last call to the application. */
   public void endStep(long now) {
-    invoker.rethrowBrokenInvariant();
+    invoker.endStep();
     pause.beginIfTooSlow(now);
     timers.deleteOldRecords();
   }

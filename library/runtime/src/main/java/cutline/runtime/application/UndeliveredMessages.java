@@ -2,7 +2,6 @@ package cutline.runtime.application;
 
 import static cutline.runtime.Invariant.check;
 
-import com.google.protobuf.ByteString;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
@@ -49,7 +48,7 @@ public final class UndeliveredMessages<M> {
 
   /**
    * An undelivered message. Its {@code position} counts arrivals on all channels, and is its key in
-   * the store.
+   * the store. It stays undecoded, because the application may change a decoded object.
    */
   private record Held<M>(long position, ArrivedMessage<M> arrival) {}
 
@@ -67,20 +66,27 @@ public final class UndeliveredMessages<M> {
   /** For each blocked channel, why the first message in its queue is blocked. */
   private final Map<String, String> blocked = new TreeMap<>();
 
+  private final UserCode<?, M> userCode;
   private final PoisonRecords poison;
+  private final Pause pause;
 
   private long lastPosition;
 
   UndeliveredMessages(
       NodeContext<?, M> context,
+      UserCode<?, M> userCode,
+      PoisonRecords poison,
       ApplicationInvoker<?, M> invoker,
-      CommittedEventReporter<?, M> events)
+      CommittedEventReporter<?, M> events,
+      Pause pause)
       throws Store.StoreException {
     this.invoker = invoker;
     this.events = events;
     this.context = context;
     this.store = context.store();
-    this.poison = new PoisonRecords(store, StoreKey.POISON_MESSAGE);
+    this.userCode = userCode;
+    this.poison = poison;
+    this.pause = pause;
     load();
   }
 
@@ -92,7 +98,7 @@ public final class UndeliveredMessages<M> {
       if (failure == null) {
         return true;
       }
-      block(from, failure);
+      block(arrival, failure);
     }
     enqueue(arrival);
     if (count(from) == context.config().channels().undelivered() && isBlocked(from)) {
@@ -106,6 +112,7 @@ public final class UndeliveredMessages<M> {
     String reason = poison.reason(arrival);
     if (reason != null) {
       blocked.put(arrival.from(), reason);
+      poison.keepThroughRestores(arrival);
       context.warn(
           new Warning(
               Warning.Kind.BLOCKED,
@@ -120,8 +127,10 @@ public final class UndeliveredMessages<M> {
    * Blocks a channel whose first message has failed. An invalid message is the sender's fault, and
    * gets a warning. Any other exception is the application's, and is reported with its stack trace.
    */
-  private void block(String from, Exception failure) {
+  private void block(ArrivedMessage<M> arrival, Exception failure) {
+    String from = arrival.from();
     blocked.put(from, text(failure));
+    poison.keepThroughRestores(arrival);
     String sentence =
         "the channel from %s to %s is blocked by a message that can't be delivered"
             .formatted(from, context.name());
@@ -147,9 +156,10 @@ public final class UndeliveredMessages<M> {
     String from =
         queues.keySet().stream().filter(each -> !isBlocked(each)).findFirst().orElseThrow();
     queues.putLast(from, queue(from)); // Channels take turns.
-    Exception failure = blockIfPoison(queue(from).element().arrival()) ? null : deliverFirst(from);
+    ArrivedMessage<M> first = first(from);
+    Exception failure = blockIfPoison(first) ? null : deliverFirst(first);
     if (failure != null) {
-      block(from, failure);
+      block(first, failure);
     }
     return true;
   }
@@ -248,39 +258,46 @@ public final class UndeliveredMessages<M> {
    * Tries again to deliver all messages, after a start or a restore.
    *
    * <p>A user's handler may have effects outside the process, so in the library, messages wait for
-   * the start-up check, and for later steps if this one is out of time. {@link #deliverNext} then
-   * delivers them. The bank delivers them at once, even before the check, because its event {@code
-   * Resumed} must report a balance that includes them. Its handler sends nothing, so a stale store
-   * can't spend money this way.
+   * the start-up check, for a {@link Pause}, and for later steps if this one is out of time. {@link
+   * #deliverNext} then delivers them. The bank delivers them at once, even before the check,
+   * because its event {@code Resumed} must report a balance that includes them. Its handler sends
+   * nothing, so a stale store can't spend money this way.
    */
   public void replay() {
     if (!loaded.isEmpty()) {
       store.deletePrefix(StoreKey.REPLAY.key());
     }
     for (ArrivedMessage<M> arrival : loaded) {
-      ArrivedMessage<M> decoded = decoded(arrival);
-      if (context.config().isLibrary()
-          && (!context.status().mayConnect() || context.step().clock().isPastTarget())) {
-        enqueue(decoded);
-      } else if (offer(decoded)) {
-        reportReceipt(decoded);
+      if (context.config().isLibrary() && mustWait()) {
+        enqueue(arrival);
+      } else {
+        ArrivedMessage<M> decoded = decoded(arrival);
+        if (offer(decoded)) {
+          reportReceipt(decoded);
+        }
       }
     }
     loaded.clear();
   }
 
+  private boolean mustWait() {
+    return !context.status().mayConnect()
+        || context.step().now() < pause.earliestDelivery()
+        || context.step().clock().isPastTarget()
+        || invoker.mustCommit();
+  }
+
   private void enqueue(ArrivedMessage<M> arrival) {
     queues
         .computeIfAbsent(arrival.from(), unused -> new ArrayDeque<>())
-        .add(new Held<>(++lastPosition, arrival));
+        .add(new Held<>(++lastPosition, arrival.with(null)));
     save(lastPosition, arrival);
   }
 
-  private @Nullable Exception deliverFirst(String from) {
-    ArrivedMessage<M> arrival = decoded(queue(from).element().arrival());
+  private @Nullable Exception deliverFirst(ArrivedMessage<M> arrival) {
     Exception failure = invoker.deliver(arrival);
     if (failure == null) {
-      removeFirst(from);
+      removeFirst(arrival.from());
       reportReceipt(arrival);
     }
     return failure;
@@ -291,7 +308,7 @@ public final class UndeliveredMessages<M> {
    * includes.
    */
   private void reportReceipt(ArrivedMessage<M> arrival) {
-    if (arrival.entry() > 0) {
+    if (!arrival.isRestored()) {
       events.received(arrival);
     }
   }
@@ -299,7 +316,6 @@ public final class UndeliveredMessages<M> {
   private void removeFirst(String from) {
     Held<M> first = queue(from).remove();
     store.delete(key(first.position()));
-    poison.remove(first.arrival().poisonKey());
     blocked.remove(from);
     if (queue(from).isEmpty()) {
       queues.remove(from);
@@ -313,39 +329,50 @@ public final class UndeliveredMessages<M> {
   public List<BlockedMessage<M>> list() {
     List<BlockedMessage<M>> all = new ArrayList<>();
     blocked.forEach((from, reason) -> {
-      ArrivedMessage<M> first = decoded(queue(from).element().arrival());
+      ArrivedMessage<M> first = first(from);
       all.add(new BlockedMessage<>(firstId(from), from, first.message(), first.bytes(), reason));
     });
     return all;
   }
 
-  /** Decodes the message anew, because the application may have changed the earlier object. */
-  private ArrivedMessage<M> decoded(ArrivedMessage<M> arrival) {
-    return decode(arrival.from(), arrival.entry(), List.of(), arrival.bytes(), arrival.inFlight());
+  private ArrivedMessage<M> first(String from) {
+    return decoded(queue(from).element().arrival());
   }
 
-  /** Decodes a message, unless decoding it has crashed or hung an earlier process. */
-  public ArrivedMessage<M> decode(
-      String from,
-      long entry,
-      List<SnapshotId> carried,
-      ByteString bytes,
-      List<SnapshotId> inFlight) {
-    ArrivedMessage<M> raw =
-        new ArrivedMessage<>(from, entry, carried, bytes, null, new ArrayList<>(inFlight));
+  /** Decodes a message, unless that fails, or has crashed or hung an earlier process. */
+  public ArrivedMessage<M> decoded(ArrivedMessage<M> raw) {
     if (poison.reason(raw) != null) {
       return raw;
     }
-    context.progress().begin(raw);
-    ArrivedMessage<M> decoded = raw.decoded(context.codec());
-    context.progress().beginOwnWork();
-    return decoded;
+    try {
+      return raw.with(
+          userCode.call(raw, () -> userCode.codec().decodeMessage(raw.bytes().toByteArray())));
+    } catch (Exception e) {
+      return raw; // The attempt to deliver the message reports the reason.
+    }
+  }
+
+  /**
+   * Names a message whose decoding has crashed or hung a process; empty if there is none. A
+   * snapshot has recorded it, and must not decode it either.
+   */
+  public String undecodable() {
+    if (poison.isEmpty()) {
+      return "";
+    }
+    return queues.values().stream()
+        .flatMap(Deque::stream)
+        .map(Held::arrival)
+        .filter(raw -> poison.reason(raw) != null)
+        .map(raw -> "%s is blocked, because %s".formatted(raw.description(), poison.reason(raw)))
+        .findFirst()
+        .orElse("");
   }
 
   /** Delivers a message that is blocked. */
   public void retry(String id) {
     String from = senderOf(id);
-    Exception failure = deliverFirst(from);
+    Exception failure = deliverFirst(first(from));
     if (failure != null) {
       blocked.put(from, text(failure));
       throw new EngineRefusedException(
@@ -355,7 +382,9 @@ public final class UndeliveredMessages<M> {
 
   /** Deletes a message that is blocked. */
   public void drop(String id) {
-    removeFirst(senderOf(id));
+    ArrivedMessage<M> first = first(senderOf(id));
+    poison.dropped(first);
+    removeFirst(first.from());
   }
 
   /**

@@ -18,7 +18,6 @@ import java.util.List;
 final class OutboxChunks {
 
   private static final int MAX_ENTRIES = 4_096;
-  private static final int MAX_BYTES = 1024 * 1024;
 
   private final String prefix;
   private final int maxEntries;
@@ -34,7 +33,9 @@ final class OutboxChunks {
     int bytes = 0;
     for (int end = 1; end <= entries.size(); end++) {
       bytes += entries.get(end - 1).frame().length;
-      if (end == entries.size() || end - start == maxEntries || bytes >= MAX_BYTES) {
+      if (end == entries.size()
+          || end - start == maxEntries
+          || bytes >= BufferedStore.CHUNK_BYTES) {
         chunks.add(entries.subList(start, end));
         start = end;
         bytes = 0;

@@ -14,7 +14,6 @@ import cutline.core.Topology;
 import cutline.runtime.encoding.Fragments;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.Untrusted;
-import cutline.runtime.process.NodeContext;
 import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.Decision;
@@ -27,7 +26,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -177,16 +175,20 @@ public final class WireMessages {
   }
 
   /**
-   * Decodes a member's report. An invalid report counts as a failure of the member. If it were
-   * rejected instead, the member would send it again forever and block the channel.
+   * Parses a member's report. In the result, the whole encoded part stands for the state. An
+   * invalid report counts as a failure of the member. If it were rejected instead, the member would
+   * send it again forever and block the channel.
    */
-  public static <S, M> cutline.core.Report<S, M> report(
-      NodeContext<S, M> context, SnapshotId id, String process, byte[] bytes) {
+  public static cutline.core.Report<cutline.runtime.wire.LocalSnapshot, ByteString> report(
+      Topology topology, SnapshotId id, String process, byte[] bytes) {
     try {
       Report report = Untrusted.parse(Report.parser(), bytes);
       return switch (report.getOutcomeCase()) {
         case FAILED -> new FailedReport<>(id, process, Untrusted.line(report.getFailed()));
-        case LOCAL -> local(context, id, process, report.getLocal());
+        case LOCAL -> {
+          requireEveryChannel(topology, process, report.getLocal().getChannelsList());
+          yield new LocalSnapshot<>(id, process, report.getLocal(), new TreeMap<>());
+        }
         case OUTCOME_NOT_SET -> throw new MalformedException("it has no outcome");
       };
     } catch (MalformedException e) {
@@ -195,46 +197,24 @@ public final class WireMessages {
     }
   }
 
-  private static <S, M> LocalSnapshot<S, M> local(
-      NodeContext<S, M> context,
-      SnapshotId id,
-      String process,
-      cutline.runtime.wire.LocalSnapshot local)
-      throws MalformedException {
-    SortedMap<String, List<M>> channels = new TreeMap<>();
-    for (ChannelState channel : local.getChannelsList()) {
-      List<M> messages = new ArrayList<>(channel.getMessagesCount());
-      for (ByteString message : channel.getMessagesList()) {
-        try {
-          messages.add(context.codec().decodeMessage(message.toByteArray()));
-        } catch (MalformedException e) {
-          throw new MalformedException(
-              "a message from %s can't be decoded: %s".formatted(channel.getFrom(), e.getMessage()),
-              e);
-        }
-      }
-      if (channels.put(channel.getFrom(), messages) != null) {
-        throw new MalformedException("it names the channel from " + channel.getFrom() + " twice");
-      }
-    }
-    requireEveryChannel(context.topology(), process, channels.keySet());
-    return new LocalSnapshot<>(
-        id, process, context.codec().decodeState(local.getState().toByteArray()), channels);
-  }
-
   /**
    * Rejects a report that lacks a channel. Otherwise, a snapshot could look complete even though
    * messages are missing.
    */
-  private static void requireEveryChannel(Topology topology, String process, Set<String> reported)
-      throws MalformedException {
+  private static void requireEveryChannel(
+      Topology topology, String process, List<ChannelState> reported) throws MalformedException {
     Set<String> incoming = new TreeSet<>();
     for (int from : topology.incoming(topology.index(process))) {
       incoming.add(topology.name(from));
     }
+    Set<String> others = new TreeSet<>();
+    for (ChannelState channel : reported) {
+      if (!others.add(channel.getFrom())) {
+        throw new MalformedException("it names the channel from " + channel.getFrom() + " twice");
+      }
+    }
     // A process may also report a channel from itself. If it has inherited a removed node's state,
     // it has inherited the messages that were in flight between the two.
-    Set<String> others = new TreeSet<>(reported);
     others.remove(process);
     if (!others.equals(incoming)) {
       throw new MalformedException("it must contain exactly the channels from " + incoming);

@@ -3,7 +3,6 @@ package cutline.runtime.keyed;
 import static cutline.runtime.Invariant.check;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.process.BufferedStore;
@@ -11,7 +10,6 @@ import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -214,13 +212,12 @@ final class ChangeLog {
 
   /** See {@link KeyedState#replaceAll}. */
   static void replace(BufferedStore store, ByteString entries)
-      throws IOException, Store.StoreException {
+      throws MalformedException, Store.StoreException {
     store.deletePrefix(StoreKey.KEYED.key());
     EntryWriter writer = new EntryWriter();
     long number = 1;
-    CodedInputStream in = entries.newCodedInput();
-    while (in.readTag() != 0) { // KeyedEntries has only one field.
-      KeyedEntry entry = KeyedEntry.parseFrom(in.readByteArray());
+    EntryReader reader = new EntryReader(entries);
+    for (KeyedEntry entry = reader.next(); entry != null; entry = reader.next()) {
       String[] parts = entry.getKey().split(" ", 2);
       String key = KeyedState.key(parts[0], parts.length == 2 ? parts[1] : "");
       while (!writer.add(key, KeyedState.requireFit(key, entry.getValue().toByteArray()))) {

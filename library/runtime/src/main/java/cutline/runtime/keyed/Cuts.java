@@ -2,12 +2,11 @@ package cutline.runtime.keyed;
 
 import static cutline.runtime.Invariant.check;
 
-import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
+import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
-import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -48,10 +47,14 @@ public final class Cuts {
 
   /** Receives old values. It may commit, because the store isn't being scanned meanwhile. */
   interface ChunkHandler {
-    void handle(String key, List<KeyedEntry> old) throws Store.StoreException;
+    void handle(String key, EntryReader old) throws Store.StoreException, MalformedException;
   }
 
   private record Cut(String id, Use use) {}
+
+  /** Encoded old values of one cut. The key of the first entry makes its key in the store. */
+  @SuppressWarnings("ArrayRecordComponent") // Chunks are never compared.
+  private record Chunk(long cut, String firstKey, byte[] entries) {}
 
   private static final String NO_SNAPSHOT = "no snapshot ";
   private static final String RELEASED = "released ";
@@ -84,8 +87,14 @@ public final class Cuts {
   /** The keys whose old values have already been kept for the newest cut. */
   private KeyDigests kept = new KeyDigests();
 
-  /** Old values that aren't in the store yet, by cut. Storing them as one chunk is faster. */
-  private final NavigableMap<Long, KeyedEntries.Builder> unsaved = new TreeMap<>();
+  /** The full chunks that aren't in the store yet. */
+  private final List<Chunk> unsaved = new ArrayList<>();
+
+  /** The entries of the next chunk, which belongs to {@link #nextCut}. */
+  private final EntryWriter next = new EntryWriter();
+
+  private long nextCut;
+  private String nextFirstKey = "";
 
   /** Reads which cuts exist. Until {@link #update} is called, all snapshots count as undecided. */
   public Cuts(BufferedStore store, int maxComplete, Consumer<String> expired)
@@ -178,20 +187,35 @@ public final class Cuts {
    */
   void keep(String key, byte @Nullable [] old) {
     if (!cuts.isEmpty() && kept.add(key)) {
-      KeyedEntry.Builder entry = KeyedEntry.newBuilder().setKey(key);
-      unsaved
-          .computeIfAbsent(cuts.lastKey(), unused -> KeyedEntries.newBuilder())
-          .addEntries(old == null ? entry : entry.setValue(ByteString.copyFrom(old)));
+      append(cuts.lastKey(), key, old);
+    }
+  }
+
+  private void append(long cut, String key, byte @Nullable [] old) {
+    if (next.isEmpty() || cut != nextCut || !next.add(key, old)) {
+      endChunk();
+      nextCut = cut;
+      nextFirstKey = key;
+      next.add(key, old);
+    }
+  }
+
+  private void endChunk() {
+    if (!next.isEmpty()) {
+      unsaved.add(new Chunk(nextCut, nextFirstKey, next.take()));
     }
   }
 
   /** Passes on the old values of one cut. */
   void read(long cut, Consumer<KeyedEntry> reader) throws Store.StoreException {
     store.scan(
-        key(StoreKey.OLD_VALUES, cut),
-        KeyedEntries.parser(),
-        (key, old) -> old.getEntriesList().forEach(reader));
-    unsaved.getOrDefault(cut, KeyedEntries.newBuilder()).getEntriesList().forEach(reader);
+        key(StoreKey.OLD_VALUES, cut), (key, chunk) -> new EntryReader(chunk).forEach(reader));
+    endChunk();
+    for (Chunk chunk : unsaved) {
+      if (chunk.cut() == cut) {
+        handle(chunk.firstKey(), chunk.entries(), (key, old) -> old.forEach(reader));
+      }
+    }
   }
 
   /**
@@ -213,25 +237,27 @@ public final class Cuts {
           }
         });
     for (String key : keys) {
-      List<KeyedEntry> old = new ArrayList<>();
       byte[] chunk = chunks.remove(key);
-      if (chunk == null) {
-        store.read(key, KeyedEntries.parser(), (same, read) -> old.addAll(read.getEntriesList()));
-      } else {
-        old.addAll(BufferedStore.parse(key, KeyedEntries.parser(), chunk).getEntriesList());
-      }
-      handler.handle(key, old);
+      handle(key, chunk == null ? store.get(key) : chunk, handler);
+    }
+  }
+
+  private static void handle(String key, byte[] chunk, ChunkHandler handler)
+      throws Store.StoreException {
+    try {
+      handler.handle(key, new EntryReader(chunk));
+    } catch (MalformedException e) {
+      throw BufferedStore.corrupt(key, e);
     }
   }
 
   /** Adds the new old values to the next commit. */
   void save() {
-    unsaved.forEach((cut, old) -> saveChunk(cut, old.build()));
+    endChunk();
+    for (Chunk chunk : unsaved) {
+      store.put(key(StoreKey.OLD_VALUES, chunk.cut()) + " " + chunk.firstKey(), chunk.entries());
+    }
     unsaved.clear();
-  }
-
-  private void saveChunk(long cut, KeyedEntries old) {
-    store.put(key(StoreKey.OLD_VALUES, cut) + " " + old.getEntries(0).getKey(), old);
   }
 
   /** Adds a divider if one is due. {@code entries} is the current number of entries. */
@@ -282,7 +308,8 @@ public final class Cuts {
       }
       store.delete(key(StoreKey.CUT, oldest));
       store.deletePrefix(key(StoreKey.OLD_VALUES, oldest));
-      unsaved.remove(oldest);
+      endChunk();
+      unsaved.removeIf(chunk -> chunk.cut() == oldest);
     }
   }
 
@@ -310,7 +337,9 @@ public final class Cuts {
     if (count(Use.RELEASED) <= MAX_RELEASED) {
       return;
     }
-    check(store.isEmpty() && unsaved.isEmpty(), "cuts are merged between two commits");
+    check(
+        store.isEmpty() && unsaved.isEmpty() && next.isEmpty(),
+        "cuts are merged between two commits");
     KeyDigests keys = new KeyDigests();
     long target = cuts.firstKey();
     for (long number : List.copyOf(cuts.subMap(target, false, cuts.lastKey(), false).keySet())) {
@@ -340,11 +369,12 @@ public final class Cuts {
     forEachChunk(
         released,
         (key, old) -> {
-          KeyedEntries.Builder moved = KeyedEntries.newBuilder();
-          old.stream().filter(entry -> keys.add(entry.getKey())).forEach(moved::addEntries);
-          if (moved.getEntriesCount() > 0) {
-            saveChunk(target, moved.build());
-          }
+          old.forEach(entry -> {
+            if (keys.add(entry.getKey())) {
+              append(target, entry.getKey(), KeyedState.value(entry));
+            }
+          });
+          save();
           store.delete(key);
           store.commitIfLarge();
         });

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("JdkObsolete") // The API promises only a SortedMap, as in a snapshot.
 final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<String, V> {
 
+  /** Shorter loops report no progress, or a user's endless loop around them would hide a hang. */
+  private static final int LONG_LOOP = 10_000;
+
   private final KeyedMaps maps;
   private final String name;
   private final Class<V> type;
@@ -106,8 +109,12 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
 
   @Override
   public void clear() {
+    int count = 0;
     for (String key = keyAfter(null); key != null; key = keyAfter(key)) {
       delete(key);
+      if (++count % LONG_LOOP == 0) {
+        maps.advance();
+      }
     }
   }
 

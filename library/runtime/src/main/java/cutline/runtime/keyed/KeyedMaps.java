@@ -80,6 +80,7 @@ public final class KeyedMaps {
     }
     List<Change> changes = new ArrayList<>();
     touched.forEach((key, value) -> {
+      advance();
       byte[] bytes = value == null ? null : encodeIfChanged(key, value);
       if (value == null || bytes != null) {
         changes.add(new Change(key, bytes));
@@ -117,8 +118,15 @@ public final class KeyedMaps {
 
   /** Forgets the current call's changes, because the call has failed. */
   public void discard() {
-    touched.keySet().forEach(key -> state.list(key, state.contains(key)));
+    for (String key : touched.keySet()) {
+      advance();
+      state.list(key, state.contains(key));
+    }
     endCall();
+  }
+
+  void advance() {
+    state.advance();
   }
 
   private void endCall() {

@@ -5,17 +5,16 @@ import static cutline.runtime.Invariant.check;
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.DueTime;
+import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.KeyedPiece;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +37,12 @@ public final class KeyedState {
   static final int MAX_BYTES = 56 * 1024;
 
   private static final int MAX_NAME_LENGTH = 64;
-  public static final int MAX_KEY_LENGTH = 512;
+
+  /** The limit for a key of any map, and so of a timer. */
+  private static final int MAX_KEY_LENGTH = 512;
+
+  /** The limit for a key with the name of its map. */
+  public static final int MAX_WHOLE_KEY_LENGTH = MAX_NAME_LENGTH + 1 + MAX_KEY_LENGTH;
 
   /**
    * Stands in {@link #sorted} for an entry that the current call has added, until the call ends.
@@ -78,8 +82,13 @@ public final class KeyedState {
     this.cuts = cuts;
     this.entries = new ChangeLog(store);
     List<Cell> cells = entries.inLogOrder();
-    cells.sort(Comparator.comparing(Cell::key)); // Random insertions would be slower.
+    cells.sort( // Random insertions would be slower.
+        (one, other) -> {
+          advance();
+          return one.key().compareTo(other.key());
+        });
     for (Cell cell : cells) {
+      advance();
       try {
         add(cell);
         timers.changed(cell.key(), null, cell.value());
@@ -117,10 +126,10 @@ public final class KeyedState {
    */
   public static String key(String name, String key) {
     String whole = requireName(name) + " " + key;
-    if (whole.length() > MAX_KEY_LENGTH || hasLoneSurrogate(key)) {
+    if (key.length() > MAX_KEY_LENGTH || hasLoneSurrogate(key)) {
       throw new IllegalArgumentException(
           "a key of '%s' must be valid Unicode with at most %d characters"
-              .formatted(name, MAX_KEY_LENGTH - name.length() - 1));
+              .formatted(name, MAX_KEY_LENGTH));
     }
     return whole;
   }
@@ -198,12 +207,13 @@ public final class KeyedState {
    * @throws IllegalArgumentException if an entry is invalid
    */
   public static void replaceAll(BufferedStore store, ByteString entries)
-      throws IOException, Store.StoreException {
+      throws MalformedException, Store.StoreException {
     ChangeLog.replace(store, entries);
   }
 
   /** Changes an entry. If {@code value} is {@code null}, deletes the entry. */
   void set(String key, byte @Nullable [] value) {
+    advance();
     Cell cell = entries.get(key);
     byte[] old = cell == null ? null : cell.value();
     if (Arrays.equals(old, value)) {
@@ -218,6 +228,11 @@ public final class KeyedState {
     } else if (old == null) {
       add(cell);
     }
+  }
+
+  /** See {@link cutline.runtime.Progress#advance}. */
+  void advance() {
+    store.progress().advance();
   }
 
   private void keepForCuts(String key, byte @Nullable [] old) {
@@ -375,7 +390,8 @@ public final class KeyedState {
     cuts.forEachChunk(
         cut,
         (chunk, old) -> {
-          for (KeyedEntry entry : old) {
+          for (KeyedEntry entry = old.next(); entry != null; entry = old.next()) {
+            advance();
             byte[] current = get(entry.getKey());
             if (!onlyIfSmaller || (current != null && entry.getValue().size() <= current.length)) {
               rollBack(entry.getKey(), value(entry));

@@ -33,6 +33,15 @@ public interface NodeListener<S, M> {
     return new Progress();
   }
 
+  /**
+   * Returns whether {@link #decided} needs the states and messages of this request's snapshot. If
+   * not, they are left out, and never decoded. If they can't be decoded, the result is ABORTED,
+   * although the snapshot can be restored.
+   */
+  default boolean needsContent(String request) {
+    return true;
+  }
+
   /** Called when a snapshot that this process initiated has ended, whether it succeeded or not. */
   default void decided(String request, DecidedSnapshot<S, M> decided) {}
 

@@ -62,7 +62,7 @@ public final class CheckedCodec<S, M> implements MessageCodec<S, M> {
   @Override
   public byte[] encodeState(S state) {
     if (skipsRoundTripCheck) {
-      return codec.encodeState(state);
+      return codec.encodeState(state).clone(); // The codec may reuse its buffer.
     }
     if (lastState == null || !Values.isSame(lastState, state)) {
       lastEncoded = encode("a state", state, codec::encodeState, readBack::decodeState);
@@ -99,7 +99,9 @@ public final class CheckedCodec<S, M> implements MessageCodec<S, M> {
   private static <T> T decode(Decoder<T> decoder, byte[] bytes) throws MalformedException {
     try {
       return decoder.decode(bytes);
-    } catch (RuntimeException | StackOverflowError | LinkageError e) {
+    } catch (MalformedException e) {
+      throw e;
+    } catch (Exception | StackOverflowError | LinkageError e) {
       throw new MalformedException("the codec can't read it: " + e, e);
     }
   }
@@ -125,7 +127,7 @@ public final class CheckedCodec<S, M> implements MessageCodec<S, M> {
                 .formatted(copy));
       }
       return encoded;
-    } catch (MalformedException | RuntimeException | StackOverflowError | LinkageError e) {
+    } catch (Exception | StackOverflowError | LinkageError e) {
       throw new IllegalArgumentException(
           "%s of type %s can't be written and read back: %s"
               .formatted(

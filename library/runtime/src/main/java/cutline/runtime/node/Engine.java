@@ -7,6 +7,7 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.application.Ticks;
 import cutline.runtime.application.Transactions;
 import cutline.runtime.application.UndeliveredMessages;
+import cutline.runtime.application.UserCode;
 import cutline.runtime.channel.Links;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
@@ -63,6 +64,7 @@ public final class Engine<S, M> {
   private final Map<String, Long> unreportedRestores = new TreeMap<>();
 
   private final NodeContext<S, M> context;
+  private final UserCode<S, M> userCode;
   private final Mailbox mailbox;
   private final Links links;
   private final StartupCheck startup;
@@ -90,13 +92,14 @@ public final class Engine<S, M> {
       NodeListener<S, M> listener,
       long time)
       throws Store.StoreException {
-    context = NodeContext.of(config, application, new CheckedCodec<>(codec), listener, store, time);
+    context = NodeContext.of(config, listener, store, time);
+    userCode = new UserCode<>(application, new CheckedCodec<>(codec), context.progress());
     mailbox = new Mailbox(/* offersHeartbeats= */ config.isLibrary());
     links = new Links(context, transport, mailbox);
     startup = new StartupCheck(context, links);
     ownerCheck = new OwnerCheck(context);
     calls = new Calls(context, ownerCheck);
-    ticks = new Ticks<>(context);
+    ticks = new Ticks<>(context, userCode);
 
     context.progress().beginOwnWork();
     LocalProcess local = new LocalProcess(context);
@@ -127,7 +130,8 @@ public final class Engine<S, M> {
   }
 
   private Epoch<S, M> load(LocalProcess local, boolean acceptsLoss) throws Store.StoreException {
-    return new Epoch<>(context, links, startup, keyed, unreportedRestores, local, acceptsLoss);
+    return new Epoch<>(
+        context, userCode, links, startup, keyed, unreportedRestores, local, acceptsLoss);
   }
 
   /**
@@ -145,7 +149,7 @@ public final class Engine<S, M> {
       return;
     }
     context.step().begin(time, clock);
-    context.progress().beginOwnWork();
+    context.progress().blameStepOn(null);
     boolean takesMail = true;
     while (apply(takesMail, time) && commit(time)) {
       release(time);
@@ -153,8 +157,8 @@ public final class Engine<S, M> {
       if (restore == null || !startNextEpoch(restore)) {
         break;
       }
-      // The new epoch first delivers the messages that were in flight, and dials the peers. New
-      // mail waits for the next step, so that no call sees the state without those messages.
+      // The new epoch first dials the peers and, unless it pauses, delivers the messages that were
+      // in flight. New mail waits for the next step, so that calls come after those messages.
       takesMail = false;
     }
     context.progress().pause();
@@ -247,7 +251,7 @@ public final class Engine<S, M> {
     boolean hasApplicationChanged;
     try {
       hasApplicationChanged = epoch.transactions().invoker().save();
-    } catch (RuntimeException | Error e) {
+    } catch (Error e) {
       answers.blameAll(waiting); // Any of the step's calls may have made the state unencodable.
       throw e;
     }
@@ -286,6 +290,7 @@ public final class Engine<S, M> {
     if (!store.isEmpty() || peers.isChanged()) {
       peers.save(store, epoch.machine());
       store.commit();
+      context.progress().blameStepOn(null); // The next process won't repeat what is committed.
       peers.committed();
       keyed.committed();
       ownerCheck.proved();
@@ -347,6 +352,9 @@ public final class Engine<S, M> {
       Epoch<S, M> next = load(new LocalProcess(context), /* acceptsLoss= */ false);
       epoch.end(restore);
       epoch = next;
+      if (context.config().isLibrary() && !restore.request().isEmpty()) {
+        next.transactions().pause().beginAnnouncement(context.step().now());
+      }
     } catch (Store.StoreException e) {
       halt(HaltCause.STORE, "a restore could not be made durable: " + e.getMessage());
       return false;

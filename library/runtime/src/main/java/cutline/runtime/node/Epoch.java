@@ -2,6 +2,7 @@ package cutline.runtime.node;
 
 import cutline.core.SnapshotMachine;
 import cutline.runtime.application.Transactions;
+import cutline.runtime.application.UserCode;
 import cutline.runtime.channel.Handshakes;
 import cutline.runtime.channel.Links;
 import cutline.runtime.channel.PeerSet;
@@ -43,6 +44,7 @@ final class Epoch<S, M> {
    */
   Epoch(
       NodeContext<S, M> context,
+      UserCode<S, M> userCode,
       Links links,
       StartupCheck startup,
       KeyedState keyed,
@@ -58,7 +60,7 @@ final class Epoch<S, M> {
     }
     // Here is the one cycle: the snapshot machine delivers a message, the application replies, and
     // the machine counts the reply. So the application reaches the machine through this epoch.
-    transactions = Transactions.load(context, local, peers, keyed, this::machine);
+    transactions = Transactions.load(context, userCode, local, peers, keyed, this::machine);
     snapshots =
         SnapshotProtocols.load(context, local, peers, keyed, transactions, unreportedRestores);
     local.save(local.lastSnapshot());
@@ -100,20 +102,25 @@ final class Epoch<S, M> {
    * call the application, so it has to happen on the engine's thread, and not during the load.
    */
   void beginStep(long now) {
+    boolean hasAnnounced = transactions.pause().endAnnouncement(now);
     inboxes.beginStep(now);
     if (!hasResumed) {
       hasResumed = true;
       handshakes.advance(now);
       transactions.undelivered().replay();
-      transactions.events().reportStart();
+      transactions.events().reportStart(transactions.userCode()::capture);
       local.membership().reportChange();
       snapshots.resume(now);
+    }
+    if (hasAnnounced) {
+      inboxes.runDue(now); // The restored messages go before the calls that follow the restore.
     }
   }
 
   /** Returns when the next step has work to apply. */
   long dueAt(long now) {
     long application = Math.min(inboxes.dueAt(now), transactions.timers().dueAt(now));
+    application = Math.min(application, transactions.pause().dueAt());
     return hasResumed ? Math.min(application, snapshots.dueAt(now)) : now;
   }
 

@@ -3,6 +3,7 @@ package cutline.runtime.node;
 import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.core.SnapshotId;
+import cutline.runtime.application.ApplicationInvoker;
 import cutline.runtime.application.Pause;
 import cutline.runtime.application.Transactions;
 import cutline.runtime.application.UndeliveredMessages;
@@ -53,6 +54,7 @@ final class Inboxes {
   private final PeerSet peers;
   private final Handshakes handshakes;
   private final UndeliveredMessages<?> undelivered;
+  private final ApplicationInvoker<?, ?> invoker;
   private final Pause pause;
   private final SnapshotProtocols<?, ?> snapshots;
 
@@ -75,6 +77,7 @@ final class Inboxes {
     this.peers = peers;
     this.handshakes = handshakes;
     this.undelivered = transactions.undelivered();
+    this.invoker = transactions.invoker();
     this.pause = transactions.pause();
     this.snapshots = snapshots;
   }
@@ -192,7 +195,7 @@ final class Inboxes {
     StepClock clock = context.step().clock();
     // The limit counts from here, so that slow calls leave the entries their share of a step.
     long start = budget > 0 ? clock.elapsed() : 0;
-    while (budget > 0 && handleNext()) {
+    while (budget > 0 && !invoker.mustCommit() && handleNext()) {
       budget--;
       if (clock.isPastLimit(start)) {
         overdueSteps++;

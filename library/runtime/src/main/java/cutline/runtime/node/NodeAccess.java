@@ -269,8 +269,8 @@ public final class NodeAccess<S, M> implements Sender<M> {
     List<M> messages = new ArrayList<>();
     try {
       for (byte[] frame : peer(to).backlogInMemory()) {
-        byte[] message = WireMessages.parse(frame).getEntry().getMessage().toByteArray();
-        messages.add(engine.context().codec().decodeMessage(message));
+        ByteString message = WireMessages.parse(frame).getEntry().getMessage();
+        messages.add(transactions().userCode().decodeMessage(message));
       }
       return messages;
     } catch (MalformedException e) {

@@ -68,6 +68,7 @@ public final class NodeDriver implements AutoCloseable {
     this.executor = executor;
     this.ownsExecutor = ownsExecutor;
     this.ticker = ticker;
+    wake(); // First, so that a new thread inherits the caller's context class loader.
     engine.onMail(this::wake);
     wake();
   }

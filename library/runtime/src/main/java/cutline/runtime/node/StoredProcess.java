@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.runtime.channel.Peer;
+import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.process.BufferedStore;
@@ -15,13 +17,13 @@ import cutline.runtime.saved.SavedPeer;
 import cutline.runtime.saved.SavedProcess;
 import cutline.runtime.saved.SavedResult;
 import cutline.runtime.saved.SavedTopology;
+import cutline.runtime.snapshot.Parts;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
 import cutline.runtime.store.StoreKey.PartKey;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.ProcessPart;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -160,7 +162,7 @@ public record StoredProcess(
     BufferedStore buffered = new BufferedStore(store);
     try {
       KeyedState.replaceAll(buffered, part.getEntries());
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (MalformedException | IllegalArgumentException e) {
       throw new Store.StoreException("the snapshot's keyed state is invalid: " + e.getMessage(), e);
     }
     buffered.delete(StoreKey.UNFINISHED.key());
@@ -174,18 +176,16 @@ public record StoredProcess(
             .setNonFifo(order == ChannelOrder.NON_FIFO)
             .build());
     if (part.hasLocal()) {
-      buffered.put(StoreKey.STATE.key(), part.getLocal().getState().toByteArray());
+      buffered.putChunks(StoreKey.STATE.key(), part.getLocal().getState().toByteArray(), 0);
     }
-    SavedInFlight.Builder inFlight = SavedInFlight.newBuilder();
+    List<SavedMessage> inFlight = new ArrayList<>();
     for (ChannelState channel : part.getLocal().getChannelsList()) {
       for (ByteString message : channel.getMessagesList()) {
-        inFlight.addMessages(
-            SavedMessage.newBuilder().setFrom(channel.getFrom()).setMessage(message));
+        inFlight.add(
+            SavedMessage.newBuilder().setFrom(channel.getFrom()).setMessage(message).build());
       }
     }
-    if (inFlight.getMessagesCount() > 0) {
-      buffered.put(StoreKey.REPLAY.key(), inFlight.build());
-    }
+    Parts.saveMessages(buffered, StoreKey.REPLAY.key(" "), 0, inFlight);
     buffered.commit();
   }
 
@@ -245,17 +245,25 @@ public record StoredProcess(
         SavedPeer.parser(),
         (key, saved) -> buffered.put(key, Peer.afterRestore(saved)));
     String part = PartKey.prefix(snapshot);
+    int[] chunks = {0};
     buffered.scan(
         part,
         (key, value) -> {
-          String rest = key.substring(part.length());
-          switch (PartKey.of(rest)) {
-            case STATE -> buffered.put(StoreKey.STATE.key(), value);
+          switch (PartKey.of(key.substring(part.length()))) {
             case UNDECIDED -> buffered.delete(key);
-            case RESULT, KEYED, ADDED -> {}
-            case MESSAGES -> buffered.put(StoreKey.REPLAY.key(" " + rest), value);
+            case STATE, RESULT, KEYED, ADDED -> {}
+            case MESSAGES -> {
+              var messages = Untrusted.parse(SavedInFlight.parser(), value).getMessagesList();
+              chunks[0] =
+                  Parts.saveMessages(buffered, StoreKey.REPLAY.key(" "), chunks[0], messages);
+            }
           }
         });
+    byte[] state = buffered.getChunks(PartKey.STATE.key(snapshot));
+    if (state != null) {
+      buffered.deletePrefix(StoreKey.STATE.key());
+      buffered.putChunks(StoreKey.STATE.key(), state, 0);
+    }
     KeyedState.beginRestore(buffered, snapshot, buffered.contains(PartKey.KEYED.key(snapshot)));
     List<String> requests = new ArrayList<>(process.getRestoreRequestsList());
     if (!request.isEmpty()) {

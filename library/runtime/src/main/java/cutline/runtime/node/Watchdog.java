@@ -57,6 +57,7 @@ public final class Watchdog implements AutoCloseable {
   private volatile @Nullable Activity recordedHang;
 
   private @Nullable Activity lastSeen;
+  private long lastAdvances;
 
   /**
    * How many checks in a row have found {@link #lastSeen}. It restarts when the heartbeat stops.
@@ -164,9 +165,12 @@ public final class Watchdog implements AutoCloseable {
 
   private void watchProgress() throws Store.StoreException {
     Activity activity = progress.current();
-    sameChecks = activity != null && activity == lastSeen ? sameChecks + 1 : 0;
+    long advances = progress.advances();
+    boolean isStuck = activity != null && activity == lastSeen && advances == lastAdvances;
+    sameChecks = isStuck ? sameChecks + 1 : 0;
     lastSeen = activity;
-    if (hung != null && hung != activity) {
+    lastAdvances = advances;
+    if (hung != null && !isStuck) {
       hung = null;
       recordedHang = null;
       log.log(Level.INFO, name + " no longer hangs");
@@ -179,7 +183,7 @@ public final class Watchdog implements AutoCloseable {
       reportHang(activity);
     }
     if (hung != null && recordedHang == null) {
-      commitPoisonRecord(activity, "it has hung an earlier process");
+      commitPoisonRecords(activity, "it has hung an earlier process");
       recordedHang = activity;
       sameChecks = 0;
     } else if (recordedHang != null && sameChecks % OWNER_QUERY_CHECKS == 0 && engine != null) {
@@ -188,7 +192,6 @@ public final class Watchdog implements AutoCloseable {
   }
 
   private void reportHang(Activity activity) {
-    Trigger trigger = activity.trigger();
     Exception stack =
         new Exception("the stack of the thread '" + activity.thread().getName() + "'");
     stack.setStackTrace(activity.thread().getStackTrace());
@@ -198,9 +201,9 @@ public final class Watchdog implements AutoCloseable {
             .formatted(
                 name,
                 hangTimeout.toSeconds(),
-                trigger == null
-                    ? "a call or in its own work"
-                    : "its handler for " + trigger.description()),
+                activity.blame() instanceof Trigger trigger
+                    ? "its handler for " + trigger.description()
+                    : "a call, the codec or its own work"),
         stack);
   }
 
@@ -215,34 +218,38 @@ public final class Watchdog implements AutoCloseable {
     }
   }
 
-  /**
-   * If the engine's thread has thrown this error while handling a message or timer, commits a
-   * poison record for it.
-   */
+  /** Commits the poison records for whatever is to blame for an error on the engine's thread. */
   public void recordIfPoison(Throwable error) {
     Activity activity = progress.current();
-    Trigger trigger = activity == null ? null : activity.trigger();
-    if (activity == null || trigger == null) {
+    if (activity == null || activity.blame() == null) {
       return;
     }
     String cause = Untrusted.line(error.toString());
+    String culprit =
+        activity.blame() instanceof Trigger trigger
+            ? trigger.description()
+            : "its last messages and timers";
     try {
-      commitPoisonRecord(activity, "it has stopped an earlier process with " + cause);
+      commitPoisonRecords(activity, "it has stopped an earlier process with " + cause);
       log.log(
           Level.ERROR,
-          "%s has failed on %s with %s. The next process won't try that again by itself"
-              .formatted(name, trigger.description(), cause));
+          "%s has failed on %s with %s. The next process %s"
+              .formatted(
+                  name,
+                  culprit,
+                  cause,
+                  activity.blame() instanceof Trigger
+                      ? "won't try that again by itself"
+                      : "tries them one at a time"));
     } catch (Store.StoreException e) {
-      log.log(
-          Level.ERROR,
-          "%s can't block %s: %s".formatted(name, trigger.description(), e.getMessage()));
+      log.log(Level.ERROR, "%s can't block %s: %s".formatted(name, culprit, e.getMessage()));
     }
   }
 
-  private void commitPoisonRecord(Activity activity, String reason) throws Store.StoreException {
+  private void commitPoisonRecords(Activity activity, String reason) throws Store.StoreException {
     Engine<?, ?> watched = engine;
     if (watched != null) {
-      watched.store().commitPoisonRecord(activity, reason);
+      watched.store().commitPoisonRecords(activity, reason);
     }
   }
 

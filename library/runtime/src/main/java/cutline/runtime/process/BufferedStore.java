@@ -2,9 +2,12 @@ package cutline.runtime.process;
 
 import static cutline.runtime.Invariant.check;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
+import cutline.runtime.Blame;
 import cutline.runtime.Progress;
 import cutline.runtime.Trigger;
 import cutline.runtime.encoding.MalformedException;
@@ -14,13 +17,22 @@ import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the changes that a process makes during a step, and commits them to the {@link Store} as
  * one batch.
  */
 public final class BufferedStore {
+
+  /**
+   * A value is read and written in one piece, so a large one could exhaust the heap at every start.
+   * So whatever grows with the user's data is stored in chunks, which end with the message or the
+   * byte that reaches this size.
+   */
+  public static final int CHUNK_BYTES = 1024 * 1024;
 
   private static final int CHANGE_OVERHEAD = 100;
 
@@ -55,7 +67,12 @@ public final class BufferedStore {
 
   private void await(Operation operation) throws Store.StoreException {
     Progress.Activity paused = progress.pause();
-    operation.run();
+    try {
+      operation.run();
+    } catch (Error e) {
+      progress.resume(paused); // The heap may be too small for this step, so keep its blame.
+      throw e;
+    }
     progress.resume(paused);
   }
 
@@ -65,12 +82,42 @@ public final class BufferedStore {
 
   public void put(String key, byte[] value) {
     check(StoreKey.isListed(key), "every key is listed in StoreKey");
+    progress.advance();
     batch.put(key, value);
     bytes += CHANGE_OVERHEAD + key.length() + value.length;
   }
 
   public void put(String key, MessageLite value) {
     put(key, value.toByteArray());
+  }
+
+  /**
+   * Stores a value of any size, in chunks. The first has the key itself.
+   *
+   * @param oldSize the size of the value that this one replaces
+   */
+  public void putChunks(String key, byte[] value, int oldSize) {
+    put(key, value.length <= CHUNK_BYTES ? value : Arrays.copyOf(value, CHUNK_BYTES));
+    for (int number = 1;
+        number < Math.ceilDiv(Math.max(value.length, oldSize), CHUNK_BYTES);
+        number++) {
+      String chunk = key + "+" + padded(number, 4);
+      int from = number * CHUNK_BYTES;
+      if (from < value.length) {
+        put(
+            chunk,
+            Arrays.copyOfRange(value, from, from + Math.min(CHUNK_BYTES, value.length - from)));
+      } else {
+        delete(chunk);
+      }
+    }
+  }
+
+  /** Returns the committed value of {@link #putChunks}; {@code null} if there is none. */
+  public byte @Nullable [] getChunks(String key) throws Store.StoreException {
+    List<ByteString> chunks = new ArrayList<>();
+    scan(key, (unused, chunk) -> chunks.add(UnsafeByteOperations.unsafeWrap(chunk)));
+    return chunks.isEmpty() ? null : ByteString.copyFrom(chunks).toByteArray();
   }
 
   public void delete(String key) {
@@ -132,21 +179,27 @@ public final class BufferedStore {
   }
 
   /**
-   * Commits a poison record for an activity's message or timer, without any of the step's changes.
-   * Any thread may call this. If the handler was only slow and returns after all, the next commit
-   * deletes the record.
+   * Commits the poison records for an activity's {@link Blame}, without any of the step's changes.
+   * Any thread may call this. If the code was only slow and returns after all, the next commit
+   * deletes the records.
    */
-  public void commitPoisonRecord(Progress.Activity activity, String reason)
+  public void commitPoisonRecords(Progress.Activity activity, String reason)
       throws Store.StoreException {
-    Trigger trigger = activity.trigger();
+    Blame blame = activity.blame();
     synchronized (poisonKeys) {
-      if (trigger != null && progress.current() == activity) {
-        Batch record = new Batch();
-        record.put(trigger.poisonKey(), reason.getBytes(StandardCharsets.UTF_8));
-        store.commit(record);
-        poisonKeys.add(trigger.poisonKey());
+      if (blame != null && progress.current() == activity) {
+        byte[] value = (blame instanceof Trigger ? reason : "").getBytes(StandardCharsets.UTF_8);
+        Batch records = new Batch();
+        blame.poisonKeys().forEach(key -> records.put(key, value));
+        store.commit(records);
+        poisonKeys.addAll(records.changes().keySet());
       }
     }
+  }
+
+  /** Returns the object to which long loops over the stored data report. */
+  public Progress progress() {
+    return progress;
   }
 
   /** Keeps the batch small during work that needn't be atomic. */
@@ -196,21 +249,31 @@ public final class BufferedStore {
         });
   }
 
-  /** Returns the committed value of a key; an empty message if there is none. */
-  public <T extends Message> T get(String key, Parser<T> parser) throws Store.StoreException {
-    List<T> found = new ArrayList<>();
-    read(key, parser, (same, value) -> found.add(value));
-    return found.isEmpty() ? parse(key, parser, new byte[0]) : found.getFirst();
+  /** Returns the committed value of a key; no bytes if there is none. */
+  public byte[] get(String wanted) throws Store.StoreException {
+    List<byte[]> found = new ArrayList<>();
+    scan(
+        wanted,
+        (key, value) -> {
+          if (key.equals(wanted)) {
+            found.add(value);
+          }
+        });
+    return found.isEmpty() ? new byte[0] : found.getFirst();
   }
 
-  /** Parses a value that a {@link #scan} has found. */
-  public static <T extends Message> T parse(String key, Parser<T> parser, byte[] value)
-      throws Store.StoreException {
+  /** Returns the committed value of a key; an empty message if there is none. */
+  public <T extends Message> T get(String key, Parser<T> parser) throws Store.StoreException {
     try {
-      return Untrusted.parse(parser, value);
+      return Untrusted.parse(parser, get(key));
     } catch (MalformedException e) {
-      throw new Store.StoreException(new Unreadable(key, e).what, e);
+      throw corrupt(key, e);
     }
+  }
+
+  /** Returns the error for a value that can't be parsed. */
+  public static Store.StoreException corrupt(String key, MalformedException cause) {
+    return new Store.StoreException(new Unreadable(key, cause).what, cause);
   }
 
   /** Returns whether the store contains this key. Uncommitted changes don't count. */

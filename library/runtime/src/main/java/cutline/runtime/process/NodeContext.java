@@ -1,10 +1,8 @@
 package cutline.runtime.process;
 
 import cutline.core.Topology;
-import cutline.runtime.EngineApplication;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Progress;
-import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.listener.NodeListener;
 import cutline.runtime.listener.ProcessEvent;
 import cutline.runtime.listener.ProcessObserver;
@@ -29,8 +27,6 @@ public record NodeContext<S, M>(
     NodeConfig config,
     int self,
     long nonce,
-    EngineApplication<S, M> application,
-    MessageCodec<S, M> codec,
     NodeListener<S, M> listener,
     @Nullable ProcessObserver<S, M> observer,
     AtomicReference<@Nullable Consumer<ProcessEvent<S, M>>> watcher,
@@ -46,20 +42,13 @@ public record NodeContext<S, M>(
 
   /** Creates the context of a process that starts at the time {@code now}. */
   public static <S, M> NodeContext<S, M> of(
-      NodeConfig config,
-      EngineApplication<S, M> application,
-      MessageCodec<S, M> codec,
-      NodeListener<S, M> listener,
-      Store store,
-      long now) {
+      NodeConfig config, NodeListener<S, M> listener, Store store, long now) {
     Progress progress = listener.progress();
     Status status = new Status();
     return new NodeContext<>(
         config,
         config.topology().index(config.name()),
         config.random().getAsLong(),
-        application,
-        codec,
         listener,
         listener.observer(),
         new AtomicReference<>(),

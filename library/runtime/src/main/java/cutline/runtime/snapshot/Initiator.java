@@ -3,6 +3,7 @@ package cutline.runtime.snapshot;
 import static cutline.runtime.Invariant.check;
 import static cutline.runtime.time.Deadlines.NEVER;
 
+import com.google.protobuf.ByteString;
 import cutline.core.Assembly;
 import cutline.core.Initiation;
 import cutline.core.Report;
@@ -10,6 +11,7 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.SnapshotLimits;
+import cutline.runtime.application.UserCode;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
@@ -28,6 +30,7 @@ import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
+import cutline.runtime.wire.LocalSnapshot;
 import cutline.runtime.wire.ReportFragment;
 import java.time.Duration;
 import java.util.Collection;
@@ -35,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -53,52 +57,57 @@ public final class Initiator<S, M> {
   private static final long SAVE_INTERVAL = Duration.ofMillis(100).toNanos();
 
   private final NodeContext<S, M> context;
+  private final UserCode<S, M> userCode;
   private final SnapshotLimits limits;
   private final BufferedStore store;
   private final LocalProcess local;
   private final PeerSet peers;
   private final SnapshotParticipant<S, M> participant;
 
-  private final Map<SnapshotId, Undecided<S, M>> undecided = new LinkedHashMap<>();
+  private final Map<SnapshotId, Undecided> undecided = new LinkedHashMap<>();
   private long saveAt;
 
   /** The last decisions, so that a repeated request returns the same snapshot. */
-  private final LinkedHashMap<String, Past<S, M>> past = new LinkedHashMap<>();
+  private final LinkedHashMap<String, Past> past = new LinkedHashMap<>();
 
   /**
-   * A decided snapshot. Its result can be large, so {@code decided} is {@code null} once it is in
+   * A decided snapshot. Its result can be large, so {@code result} is {@code null} once it is in
    * the store.
    */
-  private record Past<S, M>(
-      SnapshotId id, SavedInitiation saved, @Nullable DecidedSnapshot<S, M> decided) {}
+  private record Past(
+      SnapshotId id,
+      SavedInitiation saved,
+      @Nullable SnapshotResult<LocalSnapshot, ByteString> result) {}
 
   /**
    * A running snapshot. {@code startedAt} is adjusted after a restart, so that downtime doesn't use
    * up the timeout.
    */
-  private record Undecided<S, M>(
+  private record Undecided(
       String request,
       Duration timeout,
       long startedAt,
-      Assembly<S, M> assembly,
+      Assembly<LocalSnapshot, ByteString> assembly,
       Map<String, Fragments> fragments) {
 
     long deadline() {
       return startedAt + timeout.toNanos();
     }
 
-    Undecided<S, M> dueAtOnce() {
-      return new Undecided<>(request, Duration.ZERO, startedAt, assembly, fragments);
+    Undecided dueAtOnce() {
+      return new Undecided(request, Duration.ZERO, startedAt, assembly, fragments);
     }
   }
 
   Initiator(
       NodeContext<S, M> context,
+      UserCode<S, M> userCode,
       LocalProcess local,
       PeerSet peers,
       SnapshotParticipant<S, M> participant)
       throws Store.StoreException {
     this.context = context;
+    this.userCode = userCode;
     this.limits = context.config().snapshots();
     this.store = context.store();
     this.local = local;
@@ -111,12 +120,12 @@ public final class Initiator<S, M> {
    * Starts a snapshot. If this request id has already started one, returns that snapshot instead.
    */
   public Initiation initiate(String request, Duration timeout, long now) {
-    for (Map.Entry<SnapshotId, Undecided<S, M>> snapshot : undecided.entrySet()) {
+    for (Map.Entry<SnapshotId, Undecided> snapshot : undecided.entrySet()) {
       if (snapshot.getValue().request().equals(request)) {
         return new Initiation.Started(snapshot.getKey());
       }
     }
-    Past<S, M> earlier = past.get(request);
+    Past earlier = past.get(request);
     if (earlier != null) {
       return repeat(request, earlier);
     }
@@ -138,12 +147,10 @@ public final class Initiator<S, M> {
     return initiation;
   }
 
-  private Initiation repeat(String request, Past<S, M> earlier) {
+  private Initiation repeat(String request, Past earlier) {
     try {
-      DecidedSnapshot<S, M> inMemory = earlier.decided();
-      DecidedSnapshot<S, M> decided =
-          inMemory == null ? read(earlier.id(), earlier.saved()) : inMemory;
-      context.afterCommit(() -> context.listener().decided(request, decided));
+      var inMemory = earlier.result();
+      tell(request, earlier, inMemory == null ? read(earlier.id(), earlier.saved()) : inMemory);
       return new Initiation.Started(earlier.id());
     } catch (Store.StoreException e) {
       return new Initiation.Busy(
@@ -173,9 +180,8 @@ public final class Initiator<S, M> {
     });
   }
 
-  private Undecided<S, M> undecided(
-      SnapshotId id, String request, Duration timeout, long startedAt) {
-    return new Undecided<>(
+  private Undecided undecided(SnapshotId id, String request, Duration timeout, long startedAt) {
+    return new Undecided(
         request,
         timeout,
         startedAt,
@@ -184,7 +190,7 @@ public final class Initiator<S, M> {
   }
 
   public int reported(SnapshotId id) {
-    Undecided<S, M> snapshot = undecided.get(id);
+    Undecided snapshot = undecided.get(id);
     return snapshot == null ? 0 : snapshot.assembly().reports().size();
   }
 
@@ -197,7 +203,7 @@ public final class Initiator<S, M> {
     if (!id.initiator().equals(context.name())) {
       throw new MalformedException("a report on " + id + ", which another process initiated");
     }
-    Undecided<S, M> snapshot = undecided.get(id);
+    Undecided snapshot = undecided.get(id);
     if (snapshot == null) {
       return;
     }
@@ -208,11 +214,12 @@ public final class Initiator<S, M> {
       decide(id, snapshot.assembly().abort(reason), now);
       return;
     }
-    Report<S, M> report = join(id, snapshot, member, fragment);
+    Report<LocalSnapshot, ByteString> report = join(id, snapshot, member, fragment);
     store.put(
         StoreKey.REPORT.key(id + " " + member + " " + fragment.getFragment()),
         SavedReport.newBuilder().setProcess(member).setFragment(fragment).build());
-    SnapshotResult<S, M> result = report == null ? null : snapshot.assembly().report(report);
+    SnapshotResult<LocalSnapshot, ByteString> result =
+        report == null ? null : snapshot.assembly().report(report);
     if (result != null) {
       decide(id, result, now);
     }
@@ -235,7 +242,7 @@ public final class Initiator<S, M> {
         "%s was restarted with other peers: its system now consists of %s"
             .formatted(context.name(), String.join(", ", context.topology().names()));
     for (SnapshotId id : participant.withOldMembers()) {
-      Undecided<S, M> own = undecided.get(id);
+      Undecided own = undecided.get(id);
       if (own == null) {
         participant.machine().abandon(id, reason);
       } else {
@@ -251,15 +258,15 @@ public final class Initiator<S, M> {
     }
   }
 
-  private @Nullable Report<S, M> join(
-      SnapshotId id, Undecided<S, M> snapshot, String member, ReportFragment fragment)
+  private @Nullable Report<LocalSnapshot, ByteString> join(
+      SnapshotId id, Undecided snapshot, String member, ReportFragment fragment)
       throws MalformedException {
     byte[] whole =
         snapshot
             .fragments()
             .computeIfAbsent(member, unused -> new Fragments())
             .add(fragment.getFragment(), fragment.getFragments(), fragment.getData().toByteArray());
-    return whole == null ? null : WireMessages.report(context, id, member, whole);
+    return whole == null ? null : WireMessages.report(context.topology(), id, member, whole);
   }
 
   /** Handles this process's own reports and expired deadlines. */
@@ -333,7 +340,7 @@ public final class Initiator<S, M> {
 
   public long dueAt() {
     long next = undecided.isEmpty() ? NEVER : saveAt;
-    for (Undecided<S, M> snapshot : undecided.values()) {
+    for (Undecided snapshot : undecided.values()) {
       next = Math.min(next, snapshot.deadline());
     }
     return next;
@@ -349,18 +356,16 @@ public final class Initiator<S, M> {
   }
 
   /** Stores a snapshot's outcome, and sends it to all members in the same commit. */
-  private void decide(SnapshotId id, SnapshotResult<S, M> result, long now) {
+  private void decide(SnapshotId id, SnapshotResult<LocalSnapshot, ByteString> result, long now) {
     check(undecided.containsKey(id), "a snapshot is decided once");
     check(
         !result.isComplete() || result.states().size() == context.topology().size(),
         "a complete snapshot has the state of every process");
-    Undecided<S, M> snapshot = Objects.requireNonNull(undecided.remove(id));
+    Undecided snapshot = Objects.requireNonNull(undecided.remove(id));
     String request = snapshot.request();
     // A tag tells snapshots with the same id apart. Ids never repeat while this process runs, so
     // all of its snapshots can share one tag, which comes from its nonce.
     int tag = result.isComplete() ? Long.hashCode(context.nonce()) : 0;
-    DecidedSnapshot<S, M> decision =
-        new DecidedSnapshot<>(result, Duration.ofNanos(now - snapshot.startedAt()), tag);
     Decision wired = WireMessages.decision(id, result).toBuilder().setTag(tag).build();
     for (Peer peer : peers) {
       // We don't queue failures for a lagging peer, because its log would grow with every snapshot;
@@ -377,16 +382,46 @@ public final class Initiator<S, M> {
             .setSnapshot(SnapshotIds.encode(id))
             .setRequest(request)
             .setDecision(wired)
-            .setTookNanos(decision.took().toNanos())
+            .setTookNanos(now - snapshot.startedAt())
             .build();
     store.put(StoreKey.INITIATION.key(id.toString()), saved);
-    past.put(request, new Past<>(id, saved, decision));
-    context.afterCommit(() -> past.replace(request, new Past<>(id, saved, null)));
+    Past decided = new Past(id, saved, result);
+    past.put(request, decided);
+    context.afterCommit(() -> past.replace(request, new Past(id, saved, null)));
     if (past.size() > limits.kept()) {
       delete(past.pollFirstEntry().getValue().id());
     }
     participant.decided(id, result.status(), wired);
-    context.afterCommit(() -> context.listener().decided(request, decision));
+    tell(request, decided, result);
+  }
+
+  /** Passes a decision to the listener. It is durable first, so a failing codec can't repeat it. */
+  private void tell(
+      String request, Past snapshot, SnapshotResult<LocalSnapshot, ByteString> result) {
+    context.afterCommit(() -> {
+      var decoded = decode(snapshot.id(), result, context.listener().needsContent(request));
+      int tag = decoded.isComplete() ? snapshot.saved().getDecision().getTag() : 0;
+      Duration took = Duration.ofNanos(snapshot.saved().getTookNanos());
+      context.listener().decided(request, new DecidedSnapshot<>(decoded, took, tag));
+    });
+  }
+
+  private SnapshotResult<S, M> decode(
+      SnapshotId id, SnapshotResult<LocalSnapshot, ByteString> result, boolean needsContent) {
+    Assembly<S, M> decoded = new Assembly<>(id, context.topology().names());
+    for (String member : needsContent ? result.states().keySet() : Set.<String>of()) {
+      try {
+        decoded.report(
+            Parts.decode(
+                userCode, id, member, Objects.requireNonNull(result.states().get(member))));
+      } catch (MalformedException e) {
+        if (result.isComplete()) {
+          return decoded.abort(
+              "the report from %s is invalid: %s".formatted(member, e.getMessage()));
+        }
+      }
+    }
+    return decoded.decide(result.status(), result.reason());
   }
 
   private void delete(SnapshotId id) {
@@ -436,7 +471,7 @@ public final class Initiator<S, M> {
     for (Map.Entry<SnapshotId, SavedInitiation> each : all.entrySet()) {
       SavedInitiation saved = each.getValue();
       if (saved.hasDecision()) {
-        past.put(saved.getRequest(), new Past<>(each.getKey(), saved, null));
+        past.put(saved.getRequest(), new Past(each.getKey(), saved, null));
       } else {
         undecided.put(each.getKey(), readReports(each.getKey(), saved, now));
       }
@@ -444,16 +479,16 @@ public final class Initiator<S, M> {
     save(now);
   }
 
-  private Undecided<S, M> readReports(SnapshotId id, SavedInitiation saved, long now)
+  private Undecided readReports(SnapshotId id, SavedInitiation saved, long now)
       throws Store.StoreException {
     Duration timeout = Duration.ofNanos(saved.getTimeoutNanos());
-    Undecided<S, M> snapshot =
-        undecided(id, saved.getRequest(), timeout, now - saved.getWaitedNanos());
+    Undecided snapshot = undecided(id, saved.getRequest(), timeout, now - saved.getWaitedNanos());
     store.scan(
         StoreKey.REPORT.key(id + " "),
         SavedReport.parser(),
         (key, stored) -> {
-          Report<S, M> report = join(id, snapshot, stored.getProcess(), stored.getFragment());
+          Report<LocalSnapshot, ByteString> report =
+              join(id, snapshot, stored.getProcess(), stored.getFragment());
           if (report != null) {
             snapshot.assembly().report(report);
           }
@@ -461,15 +496,12 @@ public final class Initiator<S, M> {
     return snapshot;
   }
 
-  private DecidedSnapshot<S, M> read(SnapshotId id, SavedInitiation saved)
+  private SnapshotResult<LocalSnapshot, ByteString> read(SnapshotId id, SavedInitiation saved)
       throws Store.StoreException {
-    Assembly<S, M> assembly = readReports(id, saved, 0).assembly();
+    Assembly<LocalSnapshot, ByteString> assembly = readReports(id, saved, 0).assembly();
     SnapshotStatus status = SnapshotStatus.valueOf(saved.getDecision().getStatus().name());
     String reason = status == SnapshotStatus.COMPLETE ? null : saved.getDecision().getReason();
-    return new DecidedSnapshot<>(
-        assembly.decide(status, reason),
-        Duration.ofNanos(saved.getTookNanos()),
-        saved.getDecision().getTag());
+    return assembly.decide(status, reason);
   }
 
   public void checkInvariants() {

@@ -116,7 +116,7 @@ public final class KeyedStateFetcher {
     SnapshotId id = SnapshotIds.decode(request.getSnapshot());
     if (context.topology().index(id.initiator()) < 0
         || Integer.toUnsignedLong(request.getMore()) >= PIECES_PER_REQUEST
-        || request.getAfter().length() > KeyedState.MAX_KEY_LENGTH) {
+        || request.getAfter().length() > KeyedState.MAX_WHOLE_KEY_LENGTH) {
       throw new MalformedException("an invalid request for keyed state");
     }
     List<PeerRequest> earlier = unanswered.stream().filter(each -> each.peer() == peer).toList();
@@ -154,7 +154,7 @@ public final class KeyedStateFetcher {
   }
 
   public void pieceArrived(Peer peer, KeyedPiece piece) throws MalformedException {
-    if (piece.getContinuesAfter().length() > KeyedState.MAX_KEY_LENGTH) {
+    if (piece.getContinuesAfter().length() > KeyedState.MAX_WHOLE_KEY_LENGTH) {
       throw new MalformedException("a piece of keyed state with an invalid key");
     }
     Untrusted.parse(KeyedEntries.parser(), piece.getEntries().toByteArray());

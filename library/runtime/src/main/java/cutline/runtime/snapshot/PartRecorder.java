@@ -10,6 +10,7 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.SnapshotLimits;
+import cutline.runtime.application.UserCode;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.keyed.Cuts;
@@ -40,11 +41,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores this process's parts of undecided and recently decided snapshots. Each part consists of
  * the state, the messages in flight, and the tag if the snapshot is COMPLETE. Once a part is
- * finished and committed, its content is only in the store.
+ * finished and committed, its content is only in the store. It {@linkplain Parts stays encoded}.
  */
 public final class PartRecorder<S, M> {
 
   private final NodeContext<S, M> context;
+  private final UserCode<S, M> userCode;
   private final SnapshotLimits limits;
   private final BufferedStore store;
 
@@ -55,13 +57,13 @@ public final class PartRecorder<S, M> {
    * All stored parts, in the order in which {@link #dropOld} drops them. When a snapshot fails, its
    * part moves to the end. Other parts stay in place, because decisions may arrive out of order.
    */
-  private final LinkedHashMap<SnapshotId, Part<S, M>> parts = new LinkedHashMap<>();
+  private final LinkedHashMap<SnapshotId, Part> parts = new LinkedHashMap<>();
 
   /** The messages that have been recorded since the last commit, by snapshot. */
-  private final Map<SnapshotId, SavedInFlight.Builder> unsaved = new LinkedHashMap<>();
+  private final Map<SnapshotId, List<SavedMessage>> unsaved = new LinkedHashMap<>();
 
   /** The parts that have been finished since the last commit. */
-  private final List<Part<S, M>> finished = new ArrayList<>();
+  private final List<Part> finished = new ArrayList<>();
 
   /** The snapshot that this process has promised to restore, if any. Its part is never dropped. */
   private @Nullable SnapshotId pinned;
@@ -69,15 +71,12 @@ public final class PartRecorder<S, M> {
   /** The size of the messages in all parts that are in memory. */
   private long messageBytes;
 
-  private static final class Part<S, M> {
-    /** The decoded content; {@code null} if it is only in the store. */
-    @Nullable LocalSnapshot<S, M> local;
+  private static final class Part {
+    /** The state at the cut; {@code null} once the content is only in the store. */
+    @Nullable ByteString encodedState;
 
-    /** The encoded messages in flight, by sender. Empty once they have been reported. */
-    final SortedMap<String, ChannelState.Builder> encoded = new TreeMap<>();
-
-    /** The encoded state. Empty once it has been reported. */
-    byte[] encodedState = {};
+    /** The messages in flight, by sender. */
+    final SortedMap<String, ChannelState.Builder> channels = new TreeMap<>();
 
     long messages;
     long messageBytes;
@@ -86,46 +85,31 @@ public final class PartRecorder<S, M> {
     int tag;
     boolean hasEntries;
 
-    /**
-     * Whether this process can't decode the state or a message in flight. The part is still
-     * reported to the initiator.
-     */
-    boolean hasUnreadable;
+    /** Whether the present codec has written or read the state. */
+    boolean isStateDecodable;
 
     /** Whether the system consisted of other processes at the cut. */
     boolean hasOldMembers;
 
-    Part(LocalSnapshot<S, M> local) {
-      this.local = local;
-      local.channels().keySet().forEach(from -> channel(from).setFrom(from));
+    ChannelState.Builder channel(String from) {
+      return channels.computeIfAbsent(from, name -> ChannelState.newBuilder().setFrom(name));
     }
 
-    void reported() {
-      encodedState = new byte[0];
-      encoded.clear();
-    }
-
-    LocalSnapshot<S, M> local() {
-      return Objects.requireNonNull(local);
-    }
-
-    private ChannelState.Builder channel(String from) {
-      return encoded.computeIfAbsent(from, unused -> ChannelState.newBuilder());
-    }
-
-    void add(String from, @Nullable M message, ByteString bytes) {
+    void add(String from, ByteString message) {
       messages++;
-      messageBytes += bytes.size();
-      if (message == null) {
-        hasUnreadable = true;
-      } else {
-        local().channels().computeIfAbsent(from, unused -> new ArrayList<>()).add(message);
-      }
-      channel(from).setFrom(from).addMessages(bytes);
+      messageBytes += message.size();
+      channel(from).addMessages(message);
+    }
+
+    cutline.runtime.wire.LocalSnapshot.Builder content() {
+      var content = cutline.runtime.wire.LocalSnapshot.newBuilder();
+      channels.values().forEach(content::addChannels);
+      return content.setState(Objects.requireNonNull(encodedState));
     }
   }
 
-  PartRecorder(NodeContext<S, M> context, List<String> added) {
+  PartRecorder(NodeContext<S, M> context, UserCode<S, M> userCode, List<String> added) {
+    this.userCode = userCode;
     this.added = added;
     this.context = context;
     this.limits = context.config().snapshots();
@@ -135,12 +119,11 @@ public final class PartRecorder<S, M> {
   /**
    * Starts a part with the state at the cut. {@code hasEntries} says whether there was keyed state.
    */
-  public void begin(SnapshotId id, S state, boolean hasEntries) {
+  public void begin(SnapshotId id, byte[] state, boolean hasEntries) {
     check(!id.equals(pinned), "a part is never replaced while it may be restored");
-    byte[] encoded = context.codec().encodeState(state);
-    store.put(PartKey.STATE.key(id), encoded);
-    Part<S, M> part = part(id, context.codec().skipsRoundTripCheck() ? state : copy(encoded));
-    part.encodedState = encoded.clone();
+    store.putChunks(PartKey.STATE.key(id), state, 0);
+    Part part = part(UnsafeByteOperations.unsafeWrap(state));
+    part.isStateDecodable = true;
     parts.put(id, part);
     if (!added.isEmpty()) {
       store.put(PartKey.ADDED.key(id), SavedTopology.newBuilder().addAllAdded(added).build());
@@ -153,7 +136,7 @@ public final class PartRecorder<S, M> {
 
   /** Returns whether this process still has its part, and had no keyed state at the cut. */
   boolean hadNoEntries(SnapshotId id) {
-    Part<S, M> part = parts.get(id);
+    Part part = parts.get(id);
     return part != null && !part.hasEntries;
   }
 
@@ -161,29 +144,21 @@ public final class PartRecorder<S, M> {
     return parts.keySet().stream().sorted().toList();
   }
 
-  /** Copies the state, because the application may later change the object that it returned. */
-  private S copy(byte[] state) {
-    try {
-      return context.codec().decodeState(state);
-    } catch (MalformedException e) {
-      throw new IllegalArgumentException("the codec can't read the state that it wrote", e);
-    }
-  }
-
-  private Part<S, M> part(SnapshotId id, S state) {
-    SortedMap<String, List<M>> channels = new TreeMap<>();
+  private Part part(ByteString state) {
+    Part part = new Part();
+    part.encodedState = state;
     for (int from : context.topology().incoming(context.self())) {
-      channels.put(context.topology().name(from), new ArrayList<>());
+      part.channel(context.topology().name(from));
     }
-    return new Part<>(new LocalSnapshot<>(id, context.name(), state, channels));
+    return part;
   }
 
   void record(SnapshotId id, ArrivedMessage<M> arrival) {
-    recording(id).add(arrival.from(), arrival.message(), arrival.bytes());
+    recording(id).add(arrival.from(), arrival.bytes());
     messageBytes += arrival.bytes().size();
     unsaved
-        .computeIfAbsent(id, unused -> SavedInFlight.newBuilder())
-        .addMessages(SavedMessage.newBuilder().setFrom(arrival.from()).setMessage(arrival.bytes()));
+        .computeIfAbsent(id, unused -> new ArrayList<>())
+        .add(SavedMessage.newBuilder().setFrom(arrival.from()).setMessage(arrival.bytes()).build());
   }
 
   long messageBytes() {
@@ -191,47 +166,68 @@ public final class PartRecorder<S, M> {
   }
 
   /** Frees a part's content in memory. */
-  private void release(@Nullable Part<S, M> part) {
-    if (part != null && part.local != null) {
-      part.local = null;
+  private void release(@Nullable Part part) {
+    if (part != null && part.encodedState != null) {
+      part.encodedState = null;
+      part.channels.clear();
       messageBytes -= part.messageBytes;
     }
   }
 
-  /** Returns what has been recorded so far for an undecided snapshot. */
-  LocalSnapshot<S, M> recorded(SnapshotId id) {
-    return Objects.requireNonNull(parts.get(id)).local();
+  /**
+   * For an observer: returns a part that is still in memory; empty if its state can't be decoded.
+   */
+  Optional<LocalSnapshot<S, M>> decodableContent(SnapshotId id) {
+    Part part = Objects.requireNonNull(parts.get(id));
+    SortedMap<String, List<M>> channels = new TreeMap<>();
+    part.channels.keySet().forEach(from -> channels.put(from, decodableMessages(id, from)));
+    try {
+      S state = userCode.decodeState(Objects.requireNonNull(part.encodedState));
+      return Optional.of(new LocalSnapshot<>(id, context.name(), state, channels));
+    } catch (MalformedException e) {
+      return Optional.empty();
+    }
   }
 
-  private Part<S, M> recording(SnapshotId id) {
-    Part<S, M> part = parts.get(id);
+  /** For an observer: returns the messages that have been recorded on one channel so far. */
+  List<M> decodableMessages(SnapshotId id, String from) {
+    List<M> messages = new ArrayList<>();
+    for (ByteString message :
+        Objects.requireNonNull(parts.get(id)).channel(from).getMessagesList()) {
+      try {
+        messages.add(userCode.decodeMessage(message));
+      } catch (MalformedException e) {
+        // The message blocks its channel, and was reported then.
+      }
+    }
+    return messages;
+  }
+
+  private Part recording(SnapshotId id) {
+    Part part = parts.get(id);
     check(part != null && !part.state.isFinished(), "only an unfinished part changes");
     return Objects.requireNonNull(part);
   }
 
-  /** Finishes a part whose channels have all closed, and returns its report for the initiator. */
-  public Report finish(SnapshotId id) {
-    Part<S, M> part = recording(id);
+  /**
+   * Finishes a part whose channels have all closed, and returns its report for the initiator.
+   *
+   * @param undecodable names a message that the initiator must not decode; empty if there is none
+   */
+  public Report finish(SnapshotId id, String undecodable) {
+    Part part = recording(id);
     part.state = PartState.FINISHED;
     store.put(PartKey.UNDECIDED.key(id), new byte[0]);
     finished.add(part);
-
-    cutline.runtime.wire.LocalSnapshot.Builder local =
-        cutline.runtime.wire.LocalSnapshot.newBuilder()
-            .setState(UnsafeByteOperations.unsafeWrap(part.encodedState));
-    long reported = 0;
-    for (ChannelState.Builder channel : part.encoded.values()) {
-      local.addChannels(channel);
-      reported += channel.getMessagesCount();
-    }
+    long reported =
+        part.channels.values().stream().mapToLong(ChannelState.Builder::getMessagesCount).sum();
     check(reported == part.messages, "a report contains every recorded message");
-    part.reported();
-    return Report.newBuilder().setLocal(local).build();
+    return Report.newBuilder().setLocal(part.content().setUndecodable(undecodable)).build();
   }
 
   /** Called when a snapshot has been decided. Drops this process's part if it isn't finished. */
   public void decided(SnapshotId id) {
-    Part<S, M> part = parts.get(id);
+    Part part = parts.get(id);
     if (part == null) {
       return;
     }
@@ -255,8 +251,8 @@ public final class PartRecorder<S, M> {
     List<SnapshotId> old = new ArrayList<>();
     int results = 0;
     int others = 0;
-    for (Map.Entry<SnapshotId, Part<S, M>> each : parts.reversed().entrySet()) {
-      Part<S, M> part = each.getValue();
+    for (Map.Entry<SnapshotId, Part> each : parts.reversed().entrySet()) {
+      Part part = each.getValue();
       if (part.state.isDecided() && each.getKey().initiator().equals(initiator)) {
         if (results == limits.kept() || (!part.state.isComplete() && others == limits.kept())) {
           old.add(each.getKey());
@@ -278,7 +274,7 @@ public final class PartRecorder<S, M> {
   }
 
   void markComplete(SnapshotId id, int tag) {
-    Part<S, M> part = parts.get(id);
+    Part part = parts.get(id);
     if (part != null && part.state.isFinished() && !part.state.isComplete()) {
       part.state = part.state.completed();
       part.tag = tag;
@@ -287,7 +283,7 @@ public final class PartRecorder<S, M> {
   }
 
   boolean isFinished(SnapshotId id) {
-    Part<S, M> part = parts.get(id);
+    Part part = parts.get(id);
     return part != null && part.state.isFinished();
   }
 
@@ -298,13 +294,13 @@ public final class PartRecorder<S, M> {
 
   /** Returns whether this process has finished its part, but doesn't know the decision yet. */
   boolean isUndecided(SnapshotId id) {
-    Part<S, M> part = parts.get(id);
+    Part part = parts.get(id);
     return part != null && part.state.isFinished() && !part.state.isDecided();
   }
 
   /** Returns what a snapshot's cut of the keyed state is still needed for. */
   Cuts.Use useOfCut(SnapshotId id) {
-    Part<S, M> part = parts.get(id);
+    Part part = parts.get(id);
     if (part != null && part.state.isComplete()) {
       return Cuts.Use.COMPLETE;
     }
@@ -312,7 +308,7 @@ public final class PartRecorder<S, M> {
   }
 
   boolean isComplete(SnapshotId id) {
-    Part<S, M> part = parts.get(id);
+    Part part = parts.get(id);
     return part != null && part.state.isComplete();
   }
 
@@ -326,42 +322,50 @@ public final class PartRecorder<S, M> {
   }
 
   /**
-   * Returns whether this process's part of a snapshot is finished, still stored and decodable, and
-   * has the present channels.
+   * Returns why this process can't continue from its part of a snapshot; {@code null} if it can. A
+   * message that can't be decoded is no reason, because it will only block its channel.
    */
-  boolean isReadable(SnapshotId id) {
-    Part<S, M> part = parts.get(id);
-    return part != null && part.state.isFinished() && !part.hasUnreadable && !part.hasOldMembers;
-  }
-
-  /** Says why a part is not {@linkplain #isReadable readable}. */
-  String unreadableReason(SnapshotId id) {
-    if (!has(id)) {
+  @Nullable String whyNotRestorable(SnapshotId id) {
+    Part part = parts.get(id);
+    if (part == null) {
       return "%s doesn't have snapshot %s; it keeps the last %d complete ones of each initiator"
           .formatted(context.name(), id, limits.kept());
-    }
-    if (Objects.requireNonNull(parts.get(id)).hasOldMembers) {
+    } else if (part.hasOldMembers) {
       return "snapshot %s was taken before the system of %s consisted of %s: take a new one"
           .formatted(id, context.name(), String.join(", ", context.topology().names()));
+    } else if (!part.state.isFinished()) {
+      return "%s has not finished its part of snapshot %s".formatted(context.name(), id);
     }
-    return "%s %s its part of snapshot %s"
-        .formatted(context.name(), isFinished(id) ? "can't decode" : "has not finished", id);
+    try {
+      if (!part.isStateDecodable) { // Another version of the application may have written it.
+        userCode.decodeState(storedState(id));
+        part.isStateDecodable = true;
+      }
+      return null;
+    } catch (MalformedException | Store.StoreException e) {
+      return "%s can't decode its part of snapshot %s: %s"
+          .formatted(context.name(), id, Untrusted.line(String.valueOf(e.getMessage())));
+    }
   }
 
-  /** Returns this process's part of a snapshot if it {@link #isReadable}. */
+  /** Returns this process's part of a snapshot, if it is finished and can all be decoded. */
   Optional<LocalSnapshot<S, M>> find(SnapshotId id) throws Store.StoreException {
-    if (!isReadable(id)) {
+    Part part = parts.get(id);
+    if (part == null || !part.state.isFinished() || part.hasOldMembers) {
       return Optional.empty();
     }
-    LocalSnapshot<S, M> inMemory = Objects.requireNonNull(parts.get(id)).local;
-    return Optional.of(inMemory == null ? read(id).local() : inMemory);
+    var content = (part.encodedState == null ? read(id) : part).content().build();
+    try {
+      return Optional.of(Parts.decode(userCode, id, context.name(), content));
+    } catch (MalformedException e) {
+      return Optional.empty();
+    }
   }
 
   public void save() {
     unsaved.forEach((id, messages) -> {
-      Part<S, M> part = Objects.requireNonNull(parts.get(id));
-      store.put(
-          PartKey.MESSAGES.key(id) + BufferedStore.padded(part.chunks++, 9), messages.build());
+      Part part = Objects.requireNonNull(parts.get(id));
+      part.chunks = Parts.saveMessages(store, PartKey.MESSAGES.key(id), part.chunks, messages);
     });
     unsaved.clear();
     finished.forEach(this::release);
@@ -379,7 +383,7 @@ public final class PartRecorder<S, M> {
           }
         });
     for (SnapshotId id : ids) {
-      Part<S, M> part = read(id);
+      Part part = read(id);
       boolean isRecording = machine.recording(id) != null;
       if (isRecording && !machine.isFinished(id)) {
         part.state = PartState.RECORDING;
@@ -388,17 +392,14 @@ public final class PartRecorder<S, M> {
       }
       messageBytes += part.messageBytes;
       if (part.state.isFinished()) {
-        part.reported();
         release(part);
       }
       parts.put(id, part);
     }
   }
 
-  private Part<S, M> read(SnapshotId id) throws Store.StoreException {
-    List<byte[]> state = new ArrayList<>();
-    store.scan(PartKey.STATE.key(id), (key, value) -> state.add(value));
-    Part<S, M> part = stored(id, state.getFirst());
+  private Part read(SnapshotId id) throws Store.StoreException {
+    Part part = part(storedState(id));
     part.state = PartState.FINISHED;
     part.hasOldMembers = !added.isEmpty();
     String prefix = PartKey.prefix(id);
@@ -421,36 +422,16 @@ public final class PartRecorder<S, M> {
     return part;
   }
 
-  private void addChunk(Part<S, M> part, SavedInFlight chunk) {
+  private void addChunk(Part part, SavedInFlight chunk) {
     part.chunks++;
     for (SavedMessage saved : chunk.getMessagesList()) {
-      part.add(saved.getFrom(), decoded(saved.getMessage()), saved.getMessage());
+      part.add(saved.getFrom(), saved.getMessage());
     }
   }
 
-  /**
-   * Returns a part with this stored state. Another version of the application may have written it,
-   * so a state that can't be decoded only makes the part unreadable. It must not keep the process
-   * from starting.
-   */
-  private Part<S, M> stored(SnapshotId id, byte[] state) {
-    Part<S, M> part;
-    try {
-      part = part(id, context.codec().decodeState(state));
-    } catch (MalformedException e) {
-      part = part(id, context.application().capture()); // Never reported or restored.
-      part.hasUnreadable = true;
-    }
-    part.encodedState = state;
-    return part;
-  }
-
-  private @Nullable M decoded(ByteString message) {
-    try {
-      return context.codec().decodeMessage(message.toByteArray());
-    } catch (MalformedException e) {
-      return null; // Marks the part as unreadable. A restore then says that it can't decode it.
-    }
+  private ByteString storedState(SnapshotId id) throws Store.StoreException {
+    return UnsafeByteOperations.unsafeWrap(
+        Objects.requireNonNull(store.getChunks(PartKey.STATE.key(id))));
   }
 
   private static SnapshotId id(String key) {
@@ -460,7 +441,7 @@ public final class PartRecorder<S, M> {
   void checkInvariants(SnapshotMachine<?> machine) {
     for (SnapshotId id : machine.undecided()) {
       RecordingState recording = Objects.requireNonNull(machine.recording(id));
-      Part<S, M> part = parts.get(id);
+      Part part = parts.get(id);
       check((part == null) == recording.failed(), "a recording has a part unless it has failed");
       if (part != null) {
         check(
@@ -479,7 +460,7 @@ public final class PartRecorder<S, M> {
           isRecording ? !part.state.isDecided() : part.state.isDecided() || isForeign,
           "a part has a recording until it is decided");
       check(
-          !part.state.isFinished() || part.local == null || finished.contains(part),
+          !part.state.isFinished() || part.encodedState == null || finished.contains(part),
           "a committed part is only in the store");
     });
   }

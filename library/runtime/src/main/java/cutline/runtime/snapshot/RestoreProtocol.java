@@ -522,8 +522,9 @@ public final class RestoreProtocol implements Hellos.Restores {
   }
 
   private @Nullable String refusalReason(SnapshotId snapshot, boolean isComplete) {
-    if (!parts.isReadable(snapshot)) {
-      return parts.unreadableReason(snapshot);
+    String reason = parts.whyNotRestorable(snapshot);
+    if (reason != null) {
+      return reason;
     }
     if (!isComplete) {
       return "snapshot %s is not complete, so it can't be restored".formatted(snapshot);

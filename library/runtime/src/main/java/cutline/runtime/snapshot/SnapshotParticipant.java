@@ -17,6 +17,7 @@ import cutline.runtime.SnapshotLimits;
 import cutline.runtime.application.CommittedEventReporter;
 import cutline.runtime.application.Transactions;
 import cutline.runtime.application.UndeliveredMessages;
+import cutline.runtime.application.UserCode;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
@@ -71,6 +72,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   private final SnapshotMachineStore saved;
   private final PeerSet peers;
   private final CommittedEventReporter<S, M> events;
+  private final UserCode<S, M> userCode;
   private final KeyedState keyed;
   private final Cuts cuts;
   private final SnapshotMachine<ArrivedMessage<M>> machine;
@@ -103,6 +105,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
         new SnapshotMachineStore(context.store(), context.topology(), local.membership().added());
     this.peers = peers;
     this.events = transactions.events();
+    this.userCode = transactions.userCode();
     this.keyed = keyed;
     this.cuts = keyed.cuts();
     this.machine =
@@ -112,7 +115,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             context.config().limits(),
             context.listener().effects(this),
             saved.load(local.lastSnapshot()));
-    this.recorder = new PartRecorder<>(context, local.membership().added());
+    this.recorder = new PartRecorder<>(context, userCode, local.membership().added());
     this.undelivered = transactions.undelivered();
     if (pending != null && !pending.coordinator().equals(context.name())) {
       pin(pending.snapshot());
@@ -132,7 +135,14 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   public void messageArrived(Peer peer, Entry entry, List<SnapshotId> ids) {
     List<SnapshotId> carried = withoutPast(ids);
     ArrivedMessage<M> arrival =
-        undelivered.decode(peer.name(), entry.getNumber(), carried, entry.getMessage(), List.of());
+        undelivered.decoded(
+            new ArrivedMessage<>(
+                peer.name(),
+                entry.getNumber(),
+                carried,
+                entry.getMessage(),
+                null,
+                new ArrayList<>()));
     int waiting = undelivered.count(peer.name());
     carried.forEach(this::declineIfOverloaded);
     events.startReceipt(arrival);
@@ -240,8 +250,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   @Override
   public void recordState(SnapshotId id) {
-    S state = context.application().capture();
-    recorder.begin(id, state, keyed.cut(id));
+    S state = userCode.capture();
+    recorder.begin(id, userCode.encodeState(state), keyed.cut(id));
     saved.recordingChanged(id);
     events.stateRecorded(id, state);
     undelivered.record(id, recorder::record);
@@ -273,16 +283,22 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   @Override
   public void closeChannel(SnapshotId id, int from) {
-    String sender = context.topology().name(from);
-    List<M> inFlight = recorder.recorded(id).channels().getOrDefault(sender, List.of());
-    events.reportAfterReceipt(new ProcessEvent.ChannelClosed<>(sender, id, inFlight));
+    if (events.hasListeners()) {
+      String sender = context.topology().name(from);
+      List<M> inFlight = recorder.decodableMessages(id, sender);
+      events.reportAfterReceipt(new ProcessEvent.ChannelClosed<>(sender, id, inFlight));
+    }
   }
 
   @Override
   public void complete(SnapshotId id) {
     givesUpAt.remove(id);
-    report(id, recorder.finish(id));
-    events.reportAfterReceipt(new ProcessEvent.PartComplete<>(recorder.recorded(id)));
+    report(id, recorder.finish(id, undelivered.undecodable()));
+    if (events.hasListeners()) {
+      recorder
+          .decodableContent(id)
+          .ifPresent(part -> events.reportAfterReceipt(new ProcessEvent.PartComplete<>(part)));
+    }
   }
 
   @Override
@@ -450,8 +466,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
         .filter(id ->
             recorder.isComplete(id)
                 && isKept(id)
-                && recorder.isReadable(id)
-                && peers.disagreement() == null)
+                && peers.disagreement() == null
+                && recorder.whyNotRestorable(id) == null)
         .map(id -> new TaggedId(recorder.tag(id), id))
         .toList();
   }

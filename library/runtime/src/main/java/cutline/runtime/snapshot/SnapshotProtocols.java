@@ -27,7 +27,7 @@ public record SnapshotProtocols<S, M>(
     RestoreProtocol.Attempt pending = RestoreProtocol.storedAttempt(context.store());
     var participant =
         new SnapshotParticipant<>(context, local, peers, keyed, transactions, pending);
-    var initiator = new Initiator<>(context, local, peers, participant);
+    var initiator = new Initiator<>(context, transactions.userCode(), local, peers, participant);
     return new SnapshotProtocols<>(
         participant,
         initiator,

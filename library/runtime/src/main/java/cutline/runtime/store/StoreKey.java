@@ -26,7 +26,10 @@ public enum StoreKey {
   /** Values that belong to no snapshot, by name, such as the bank that a branch has joined. */
   KEPT("kept ", OnRestore.KEEP),
 
-  /** The application's state. A restore copies it from the snapshot's part. */
+  /**
+   * The application's state, in this key, and in those that add a plus sign and a number if it is
+   * large. A restore copies it from the snapshot's part.
+   */
   STATE("state", OnRestore.REWRITE),
   /** The log of the keyed state and the timers. A restore undoes the changes since its cut. */
   KEYED("keyed ", OnRestore.REWRITE),
@@ -38,6 +41,11 @@ public enum StoreKey {
   ROLLBACK("rollback", OnRestore.REWRITE),
   /** The poison records of timers that have crashed or hung a process, by the timer's key. */
   POISON_TIMER("timer note ", OnRestore.KEEP),
+
+  /**
+   * The poison records of blocked messages again, by content, for when a restore brings one back.
+   */
+  POISON_CONTENT("content note ", OnRestore.KEEP),
 
   /**
    * What each peer has sent and received. A restore keeps only its incarnation, and its report of a
@@ -81,7 +89,7 @@ public enum StoreKey {
 
   /** The keys within one {@link #PART}. */
   public enum PartKey {
-    /** The application's state at the cut. */
+    /** The application's state at the cut, in as many keys as for {@link StoreKey#STATE}. */
     STATE("state"),
     /** Marks a part whose cut had keyed entries. */
     KEYED("keyed"),
@@ -103,7 +111,7 @@ public enum StoreKey {
     /** Returns the kind of a key that has {@code rest} after its {@link #prefix}. */
     public static PartKey of(String rest) {
       return Arrays.stream(values())
-          .filter(each -> each.text.equals(rest))
+          .filter(each -> each.text.equals(rest.split("\\+", 2)[0]))
           .findAny()
           .orElse(MESSAGES);
     }
@@ -138,7 +146,7 @@ public enum StoreKey {
         return true;
       }
     }
-    return key.startsWith(REPLAY.key(" "));
+    return key.startsWith(REPLAY.key(" ")) || key.startsWith(STATE.key("+"));
   }
 
   /** Returns the key, or the prefix if there are many keys of this kind. */

@@ -4,10 +4,13 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
+import cutline.runtime.DueTime;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.node.FragileStore;
 import cutline.runtime.process.BufferedStore;
+import cutline.runtime.store.Batch;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.KeyedPiece;
@@ -92,6 +95,34 @@ class KeyedCutsTest {
     IntStream.range(0, 1_000)
         .forEach(
             key -> assertThat(requireNonNull(keyed.get("book " + key))[0]).isEqualTo((byte) value));
+  }
+
+  @Test
+  void loadingReportsProgressForEachEntry() throws Exception {
+    overwriteAll(1);
+    BufferedStore next = new BufferedStore(store);
+    load(next);
+    assertThat(next.progress().advances()).isGreaterThan(1_000);
+  }
+
+  /** Version 0.1.0 stored all old values of one commit as a single value. */
+  @Test
+  void aChunkOfAnySizeCanBeRestored() throws Exception {
+    overwriteAll(2);
+    cut(1);
+    commit();
+    KeyedEntries.Builder old = KeyedEntries.newBuilder();
+    for (int key = 0; key < 1_000; key++) {
+      old.addEntriesBuilder().setKey("book " + key).setValue(ByteString.copyFrom(new byte[10_000]));
+    }
+    Batch batch = new Batch();
+    batch.put("old " + BufferedStore.padded(1, 19) + " book 0", old.build().toByteArray());
+    store.commitUnchecked(batch);
+
+    restart();
+    restore(FIRST, true);
+
+    assertAllAre(0);
   }
 
   /** Every entry has changed, so one commit would need the whole state in memory twice more. */
@@ -306,8 +337,11 @@ class KeyedCutsTest {
     for (String name : List.of("", "two words", "é", "n".repeat(65))) {
       assertThatThrownBy(() -> KeyedState.key(name, "key")).hasMessageContaining("1 to 64 ASCII");
     }
-    assertThatThrownBy(() -> KeyedState.key("book", "k".repeat(508)))
-        .hasMessageEndingWith("at most 507 characters");
+    assertThatThrownBy(() -> KeyedState.key("book", "k".repeat(513)))
+        .hasMessageEndingWith("at most 512 characters");
+    for (String name : List.of("n", DueTime.MAP, "n".repeat(64))) {
+      assertThat(KeyedState.key(name, "k".repeat(512))).startsWith(name);
+    }
   }
 
   /** Its old values may have been merged into another cut, so it must not seem to be intact. */

@@ -278,15 +278,15 @@ class FailingApplicationTest {
   }
 
   @Test
-  void aSnapshotWithAnUndecodableMessageFailsImmediately() {
+  void aSnapshotWithAnUndecodableMessageFailsForItsCaller() {
     NodeUnderTest a = NodeUnderTest.named("A");
     PlayedPeer b = PlayedPeer.connected(a, "B");
     PlayedPeer c = PlayedPeer.connected(a, "C");
     b.says(unreadable(1));
     a.initiate("request", TIMEOUT);
     SnapshotId id = new SnapshotId("A", 1, 1);
-    b.says(marker(2, id, 1));
-    c.says(marker(1, id, 0));
+    b.says(marker(2, id, 1), PlayedPeer.report(3, id, SnapshotScene.local(0, "A", "C")));
+    c.says(marker(1, id, 0), PlayedPeer.report(2, id, SnapshotScene.local(0, "A", "B")));
     assertThat(a.told.decisionsOn("request"))
         .singleElement()
         .satisfies(snapshot ->
@@ -473,11 +473,11 @@ class FailingApplicationTest {
   }
 
   @Test
-  void aSnapshotWithAnUndecodableMessageCannotBeRestored() {
+  void aSnapshotWithAnUndecodableMessageCanBeRestored() {
     NodeUnderTest a = NodeUnderTest.named("A");
     SnapshotId id = new SnapshotId("C", 1, 1);
     PlayedPeer.connected(a, "B").says(unreadable(1), marker(2, id, 1));
     PlayedPeer.connected(a, "C").says(marker(1, id, 0), PlayedPeer.decision(2, id));
-    assertThat(a.access().restorable()).isEmpty();
+    assertThat(a.access().restorable()).hasSize(1);
   }
 }

@@ -135,10 +135,10 @@ class FetchKeyedStateTest extends RestoreScene {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {512, 513})
+  @ValueSource(ints = {577, 578})
   void aKeyThatIsTooLongEndsTheConnection(int length) {
-    assertThat(b.says(asks(FIRST, "k".repeat(length), 0)).isClosed()).isEqualTo(length > 512);
-    assertThat(c.says(piece("", "k".repeat(length), 0)).isClosed()).isEqualTo(length > 512);
+    assertThat(b.says(asks(FIRST, "k".repeat(length), 0)).isClosed()).isEqualTo(length > 577);
+    assertThat(c.says(piece("", "k".repeat(length), 0)).isClosed()).isEqualTo(length > 577);
   }
 
   @Test

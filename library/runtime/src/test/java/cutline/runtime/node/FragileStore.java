@@ -1,6 +1,8 @@
 package cutline.runtime.node;
 
 import cutline.runtime.memory.MemoryStore;
+import cutline.runtime.network.Connection;
+import cutline.runtime.process.BufferedStore;
 import cutline.runtime.store.Batch;
 import cutline.runtime.store.Store;
 import java.util.function.BiConsumer;
@@ -14,6 +16,9 @@ public final class FragileStore implements Store {
   public static final class Crash extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
+
+  /** No test may write a larger value: a chunk that ends with the largest message. */
+  private static final int MAX_VALUE = BufferedStore.CHUNK_BYTES + 2 * Connection.MAX_FRAME;
 
   public int largeBatch = Store.super.largeBatch();
 
@@ -121,6 +126,11 @@ public final class FragileStore implements Store {
     }
   }
 
+  /** Writes what an earlier version has left, which may be too large for {@link #commit}. */
+  public void commitUnchecked(Batch batch) throws StoreException {
+    durable.commit(batch);
+  }
+
   @Override
   public void commit(Batch batch) throws StoreException {
     commits++;
@@ -134,6 +144,13 @@ public final class FragileStore implements Store {
     long bytes =
         batch.changes().values().stream().mapToLong(each -> each == null ? 0 : each.length).sum();
     largestCommit = Math.max(largestCommit, bytes);
+    batch
+        .changes()
+        .forEach((key, value) -> {
+          if (value != null && value.length > MAX_VALUE) {
+            throw new AssertionError("'%s' has %,d bytes".formatted(key, value.length));
+          }
+        });
     durable.commit(batch);
     if (commits == crashAfter) {
       throw new Crash();

@@ -96,7 +96,7 @@ class InvariantsTest extends RestoreScene {
     SnapshotId id = new SnapshotId("B", 1, 1);
     b.says(marker(3, id, 0));
     c.says(coins(4, 2, 7));
-    damage("snapshots.participant.recorder.parts.1.encoded", 0);
+    damage("snapshots.participant.recorder.parts.1.channels", 0);
     c.arrive(marker(5, id, 2));
 
     assertStopsBeforeItCommits("a report contains every recorded message");

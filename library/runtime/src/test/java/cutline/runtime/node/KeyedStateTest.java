@@ -309,7 +309,7 @@ class KeyedStateTest {
   void anEntryThatCannotBeStoredFailsTheWholeCall() {
     for (String[] entry :
         new String[][] {
-          {"\ud800", ""}, {"k".repeat(512), ""}, {"z", " ".repeat(60_000)}, {"z", "\ud800"}
+          {"\ud800", ""}, {"k".repeat(513), ""}, {"z", " ".repeat(60_000)}, {"z", "\ud800"}
         }) {
       assertThatThrownBy(() -> change(map -> map.putAll(Map.of("a", "1", entry[0], entry[1]))))
           .hasCauseInstanceOf(IllegalArgumentException.class);

@@ -94,6 +94,21 @@ class WatchdogTest {
   }
 
   @Test
+  void workThatAdvancesIsNoHang() {
+    for (int check = 0; check < 10; check++) {
+      watchdog.progress().advance();
+      checks.run(1);
+    }
+    assertThat(watchdog.isHung()).isFalse();
+    checks.run(4);
+    assertThat(watchdog.isHung()).isTrue();
+
+    watchdog.progress().advance();
+    checks.run(1);
+    assertThat(watchdog.isHung()).isFalse();
+  }
+
+  @Test
   void aFailedCheckIsLoggedOnceAndTheHeartbeatContinues() {
     List<Throwable> logged = new ArrayList<>();
     Logger log = Logger.getLogger("watchdog");
