@@ -156,7 +156,11 @@ final class Requests<S, M> {
 
     void end() {
       source.completeExceptionally(stopped());
+      Thread closing = Thread.currentThread(); // The callbacks run before close() returns.
+      ClassLoader own = closing.getContextClassLoader();
+      closing.setContextClassLoader(loader);
       var unused = source.whenComplete(this::passOn);
+      closing.setContextClassLoader(own);
     }
   }
 

@@ -329,18 +329,25 @@ class UserCodeTest {
       startB(place);
     }
     b.awaitPeers(TIMEOUT).join();
-    b.restore(a.checkpoint(TIMEOUT).join()).join();
+    String checkpoint = a.checkpoint(TIMEOUT).join();
+    giveUp(cause);
+    program.hasFailed = false;
+    b.restore(checkpoint).join();
     assertThat(goesDown()).as("down after a restore").isFalse();
     startB(place);
     assertThat(goesDown()).as("down after a restart").isFalse();
+    giveUp(cause);
+    startB(place);
+    return down;
+  }
+
+  private void giveUp(Cause cause) {
     if (cause == Cause.MESSAGE) {
       eventually(() -> !b.blockedChannels().join().isEmpty());
       b.drop(b.blockedChannels().join().getFirst().messageId()).join();
     } else {
       b.run((_, context) -> context.cancelTimer(BAD)).join();
     }
-    startB(place);
-    return down;
   }
 
   private void failToStart(String place) throws Exception {

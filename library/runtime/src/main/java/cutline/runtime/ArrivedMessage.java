@@ -47,7 +47,10 @@ public record ArrivedMessage<M>(
     return StoreKey.POISON_MESSAGE.key(key(entry));
   }
 
-  /** Like {@link #poisonKey}, but the same for all messages with this sender and content. */
+  /**
+   * A restore gives messages new numbers, so this key depends only on the sender and the content.
+   */
+  @Override
   public String contentKey() {
     CRC32C checksum = new CRC32C();
     checksum.update(bytes.asReadOnlyByteBuffer());

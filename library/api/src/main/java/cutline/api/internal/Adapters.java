@@ -111,7 +111,10 @@ public final class Adapters {
       @Override
       public byte[] encodeState(S state) {
         checkState(state);
-        return checker == null ? codec.encodeState(state) : checker.encodeCheckedState(state);
+        // A user's codec may reuse its buffer.
+        return checker == null
+            ? codec.encodeState(state).clone()
+            : checker.encodeCheckedState(state);
       }
 
       @Override

@@ -63,7 +63,10 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   /** The size of the state in the store, which may be from an earlier process. */
   private int savedSize;
 
-  /** Whether a {@linkplain PoisonRecords suspect} has run in this step. */
+  /**
+   * Whether a message or timer with a {@linkplain PoisonRecords poison record} has run in this
+   * step.
+   */
   private boolean hasRunSuspect;
 
   /** A broken invariant that was thrown into the application's code, which may have caught it. */
@@ -154,8 +157,12 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   }
 
   private @Nullable Exception transact(@Nullable Trigger trigger, UserCode.Action action) {
-    boolean isSuspect = trigger != null && poison.isSuspect(trigger);
-    hasRunSuspect |= isSuspect;
+    boolean isSuspect = trigger != null && poison.hasRecord(trigger);
+    if (isSuspect) {
+      hasRunSuspect = true;
+      userCode.encodeState(
+          userCode.capture()); // If this fails, the step's earlier work is to blame.
+    }
     mark(trigger);
     Thread outer = guard.admit(Thread.currentThread());
     try {
@@ -173,7 +180,9 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
       guard.admit(outer);
     }
     if (trigger != null) {
-      poison.succeeded(trigger);
+      if (isSuspect) {
+        poison.succeeded(trigger);
+      }
       Progress progress = context.progress();
       Blame.Suspects earlier = progress.stepBlame() instanceof Blame.Suspects all ? all : null;
       progress.blameStepOn(isSuspect ? trigger : new Blame.Suspects(trigger, earlier));

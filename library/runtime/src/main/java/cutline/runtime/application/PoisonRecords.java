@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.Blame;
 import cutline.runtime.Trigger;
+import cutline.runtime.keyed.TimerQueue.Timer;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
@@ -55,8 +56,12 @@ final class PoisonRecords {
     return reason == null || reason.isEmpty() ? null : reason;
   }
 
-  boolean isSuspect(Trigger trigger) {
-    return "".equals(find(trigger));
+  /** Returns whether a message or timer is a suspect, or is poison that a user is retrying. */
+  boolean hasRecord(Trigger trigger) {
+    return find(trigger) != null
+        || (!records.isEmpty()
+            && trigger instanceof Timer
+            && records.containsKey(trigger.contentKey()));
   }
 
   private @Nullable String find(Trigger trigger) {
@@ -70,25 +75,31 @@ final class PoisonRecords {
   }
 
   /**
-   * Copies a blocked message's record, if it has one, to a key that depends only on its sender and
-   * content. A restore gives the messages in flight new numbers, and would otherwise repeat the
-   * failure.
+   * Copies the record of a blocked message or timer, if it has one. A restore may bring it back,
+   * even after a user has given it up, and would otherwise repeat the failure.
    */
-  void keepThroughRestores(ArrivedMessage<?> message) {
-    String reason = find(message);
-    if (reason != null && !reason.equals(records.put(message.contentKey(), reason))) {
-      store.put(message.contentKey(), reason.getBytes(UTF_8));
+  void keepThroughRestores(Trigger trigger) {
+    String reason = find(trigger);
+    if (reason != null) {
+      put(trigger.contentKey(), reason);
     }
+  }
+
+  /** After a restore, gives each timer that has a copy its record again. */
+  void restoreTimers() {
+    String prefix = StoreKey.POISON_CONTENT.key(StoreKey.POISON_TIMER.key());
+    new TreeMap<>(records)
+        .forEach((key, reason) -> {
+          if (key.startsWith(prefix)) {
+            put(StoreKey.POISON_CONTENT.rest(key), reason);
+          }
+        });
   }
 
   /** Deletes the records of a message or timer that has run successfully. */
   void succeeded(Trigger trigger) {
-    if (find(trigger) != null) {
-      remove(trigger.poisonKey());
-      if (trigger instanceof ArrivedMessage<?> message) {
-        remove(message.contentKey());
-      }
-    }
+    remove(trigger.poisonKey());
+    remove(trigger.contentKey());
   }
 
   /** Deletes a dropped message's records, except the one that a restore may still need. */
@@ -101,6 +112,12 @@ final class PoisonRecords {
 
   void removeTimer(String key) {
     remove(StoreKey.POISON_TIMER.key(key));
+  }
+
+  private void put(String key, String reason) {
+    if (!reason.equals(records.put(key, reason))) {
+      store.put(key, reason.getBytes(UTF_8));
+    }
   }
 
   private void remove(String key) {

@@ -75,7 +75,10 @@ public final class TimerRunner<M> {
       Timer timer = keyed.timer(key);
       if (timer == null) {
         poison.removeTimer(key);
-      } else if (!poison.isSuspect(timer)) {
+        continue;
+      }
+      poison.keepThroughRestores(timer);
+      if (poison.reason(timer) != null) {
         recorded.add(key);
         queue.block(timer);
         context.warn(

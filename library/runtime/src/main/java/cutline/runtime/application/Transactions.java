@@ -39,7 +39,9 @@ public record Transactions<S, M>(
         new ApplicationInvoker<>(context, userCode, poison, peers, machine, events, keyed);
     // This commits, so it comes after the invoker has read the state. A program that can't read the
     // state must leave the store as it was, and must not fence a process that can.
-    keyed.finishRestore();
+    if (keyed.finishRestore()) {
+      poison.restoreTimers();
+    }
     Pause pause = new Pause(context, peers);
     var undelivered = new UndeliveredMessages<>(context, userCode, poison, invoker, events, pause);
     var timers = new TimerRunner<>(context, userCode.application(), poison, invoker, keyed, pause);

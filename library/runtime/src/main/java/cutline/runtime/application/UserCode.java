@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The guard around the user's code. It holds the application and its codec, which no other package
- * can reach, and every use of them goes through {@link #call}. So the watchdog always knows what to
- * blame for a hang or an {@link Error}, and no caller can overlook a checked exception, which
- * Kotlin and Lombok throw undeclared.
+ * can reach, and all work with states, messages and values goes through {@link #call}. So the
+ * watchdog always knows what to blame for a hang or an {@link Error}, and no caller can overlook a
+ * checked exception, which Kotlin and Lombok throw undeclared.
  */
 public final class UserCode<S, M> {
 

@@ -61,7 +61,7 @@ final class ChangeLog {
           String rest = StoreKey.KEYED.rest(key);
           if (rest.contains(" ")) {
             rows.add(apply(rest, value.clone()));
-          } else {
+          } else if (!key.equals(StoreKey.HAS_CHUNKS)) {
             load(Long.parseLong(rest), value);
           }
         });

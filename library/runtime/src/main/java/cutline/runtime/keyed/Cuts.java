@@ -254,6 +254,10 @@ public final class Cuts {
   /** Adds the new old values to the next commit. */
   void save() {
     endChunk();
+    saveFullChunks();
+  }
+
+  private void saveFullChunks() {
     for (Chunk chunk : unsaved) {
       store.put(key(StoreKey.OLD_VALUES, chunk.cut()) + " " + chunk.firstKey(), chunk.entries());
     }
@@ -369,11 +373,15 @@ public final class Cuts {
     forEachChunk(
         released,
         (key, old) -> {
-          old.forEach(entry -> {
+          for (KeyedEntry entry = old.next(); entry != null; entry = old.next()) {
             if (keys.add(entry.getKey())) {
               append(target, entry.getKey(), KeyedState.value(entry));
             }
-          });
+            if (!unsaved.isEmpty()) { // A chunk of version 0.1.0 may be huge.
+              saveFullChunks();
+              store.commitIfLarge();
+            }
+          }
           save();
           store.delete(key);
           store.commitIfLarge();

@@ -354,13 +354,15 @@ public final class KeyedState {
   /**
    * Carries out a restore that has begun, if any. Its changes count like all others, so they leave
    * every cut intact: later snapshots can still be restored, and after a crash, it starts over.
+   *
+   * @return whether there was one
    */
-  public void finishRestore() throws Store.StoreException {
+  public boolean finishRestore() throws Store.StoreException {
     List<String> wanted = new ArrayList<>();
     store.scan(
         StoreKey.ROLLBACK.key(), (key, id) -> wanted.add(new String(id, StandardCharsets.UTF_8)));
     if (wanted.isEmpty()) {
-      return;
+      return false;
     }
     check(
         wanted.getFirst().isEmpty() || !cuts.since(wanted.getFirst()).isEmpty(),
@@ -380,6 +382,7 @@ public final class KeyedState {
     store.delete(StoreKey.ROLLBACK.key());
     saveChanges();
     store.commit();
+    return true;
   }
 
   /**

@@ -38,6 +38,11 @@ public final class TimerQueue {
     }
 
     @Override
+    public String contentKey() {
+      return StoreKey.POISON_CONTENT.key(poisonKey());
+    }
+
+    @Override
     public String description() {
       return "the timer '" + Untrusted.line(key()) + "'";
     }

@@ -62,7 +62,7 @@ public final class CheckedCodec<S, M> implements MessageCodec<S, M> {
   @Override
   public byte[] encodeState(S state) {
     if (skipsRoundTripCheck) {
-      return codec.encodeState(state).clone(); // The codec may reuse its buffer.
+      return codec.encodeState(state);
     }
     if (lastState == null || !Values.isSame(lastState, state)) {
       lastEncoded = encode("a state", state, codec::encodeState, readBack::decodeState);

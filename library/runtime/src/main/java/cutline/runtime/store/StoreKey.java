@@ -42,9 +42,7 @@ public enum StoreKey {
   /** The poison records of timers that have crashed or hung a process, by the timer's key. */
   POISON_TIMER("timer note ", OnRestore.KEEP),
 
-  /**
-   * The poison records of blocked messages again, by content, for when a restore brings one back.
-   */
+  /** Copies of the poison records, for when a restore brings a message or timer back. */
   POISON_CONTENT("content note ", OnRestore.KEEP),
 
   /**
@@ -126,6 +124,12 @@ public enum StoreKey {
       return prefix(id) + text;
     }
   }
+
+  /**
+   * Marks a store that has had a state in several chunks. Version 0.1.0 would take each chunk for a
+   * whole state, but refuses a store with this key, which it reads as a corrupt part of the log.
+   */
+  public static final String HAS_CHUNKS = "keyed needs-Cutline-0.2.0";
 
   private static final StoreKey[] ALL = values();
 
