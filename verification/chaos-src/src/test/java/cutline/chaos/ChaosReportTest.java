@@ -152,7 +152,8 @@ class ChaosReportTest {
     add(new Snapshots().without(SnapshotStatus.INCOMPLETE, "no report from B"), true);
     assertThat(report().exitCode()).isEqualTo(ExitCode.INCOMPLETE);
     assertThat(report().json())
-        .contains("\"snapshotsIncomplete\":2,\"snapshotsAborted\":1,\"snapshotsNotEnded\":1,");
+        .contains("\"snapshotsIncomplete\":2,\"snapshotsAborted\":1,\"snapshotsNotEnded\":1,")
+        .contains("\"snapshotsLate\":1,\"snapshotsUndecided\":0,");
   }
 
   @Test
@@ -160,6 +161,7 @@ class ChaosReportTest {
     OpenSnapshot open = OpenSnapshot.newBuilder().setSnapshot("A.1.3").build();
     statuses.replaceAll((_, status) -> status.toBuilder().addOpen(open).build());
     assertThat(report().audit().open()).containsExactly("A.1.3");
+    assertThat(report().json()).contains("\"snapshotsLate\":0,\"snapshotsUndecided\":1,");
     assertThat(report().exitCode()).isEqualTo(ExitCode.INCOMPLETE);
   }
 

@@ -62,9 +62,9 @@ class PostgresChaosIT {
       ChaosReport report = chaos.run(1, KILLS, () -> harmThePrimary(chaos));
       System.out.println(report.json());
       assertThat(List.of(crashes, failovers)).containsExactly(CRASHES, FAILOVERS);
-      // A snapshot may end after its deadline, because its initiator pauses with the database.
+      // A snapshot may be late, because its initiator pauses with the database. But it must end.
       assertThat(report.exitCode()).isNotEqualTo(ExitCode.INCONSISTENT);
-      assertThat(report.audit().open()).isEmpty();
+      assertThat(report.audit().open()).as("snapshots that never ended").isEmpty();
       assertThat(report.snapshots())
           .filteredOn(taken -> taken.isComplete() && taken.snapshot().inFlightTotal().signum() > 0)
           .hasSizeGreaterThan(CRASHES + FAILOVERS);
