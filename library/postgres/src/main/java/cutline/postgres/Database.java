@@ -78,18 +78,20 @@ final class Database {
     this.warnings = new ServerWarnings(report);
   }
 
-  /**
-   * Opens a session, but doesn't configure it. Refuses a replica before reading from it, because
-   * its lag would look like lost commits.
-   */
+  /** Opens a session that no other client shares, but doesn't configure it. */
   synchronized Session connect() throws SQLException {
+    return Poolers.requireOwnSession(replaceSession(), this::replaceSession);
+  }
+
+  /** Refuses a replica before reading from it, because its lag would look like lost commits. */
+  private Session replaceSession() throws SQLException {
+    disconnect();
     Session made = new Session(this::hasGivenUp, warnings);
     session = made;
     made.connect(source, CONNECT_TIMEOUT);
     if ((Boolean) made.execute(Statements.IS_READ_ONLY, ANSWER_TIMEOUT).getFirst()[0]) {
       throw SqlErrors.readOnly();
     }
-    Poolers.requireOwnSession(made, source);
     return made;
   }
 

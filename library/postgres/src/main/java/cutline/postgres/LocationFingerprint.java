@@ -25,7 +25,7 @@ import java.util.Optional;
  * whole record.
  *
  * @param table identifies the cluster, the database and the table that the rows are in now
- * @param timeline the server's current WAL timeline
+ * @param timeline the server's current WAL timeline, or its {@linkplain #START_TIME start time}
  * @param hasData whether the member has any entries
  * @param recorded the words of the recorded location; empty if there is none
  * @param writer the transaction that wrote the record's row, according to its {@code xmin}
@@ -35,6 +35,17 @@ record LocationFingerprint(
 
   /** The word that an owner appends when it finds that its commits are gone. */
   static final String LOST = "LOST";
+
+  /**
+   * Some servers, such as Amazon Aurora, don't tell their timeline. This prefix and the server's
+   * start time then take its place. That time changes with every failover, but also with every
+   * restart. So a change makes the store count as moved, but is no reason to refuse it.
+   */
+  static final String START_TIME = "started@";
+
+  static boolean isStartTime(String timeline) {
+    return timeline.startsWith(START_TIME);
+  }
 
   static LocationFingerprint of(Object[] row) {
     List<String> recorded = row[3] instanceof String text ? List.of(text.split(" ")) : List.of();
@@ -60,20 +71,18 @@ record LocationFingerprint(
 
   /**
    * Refuses a store that may have lost confirmed commits, unless an operator has accepted that.
-   * Either an owner has noticed the loss, or a replica was promoted that commits didn't wait for.
+   * Either an owner has noticed the loss, or a server was promoted while commits waited for no
+   * replica. That may be the same server, as after a restart under Patroni, but SQL can't tell.
    */
   void requireNoLoss(Statements statements) throws StoreException {
     boolean isLost = recorded.contains(LOST);
-    boolean mayBeLost =
-        recorded.size() >= 4 && isSameTable() && !isSameTimeline() && recorded.get(2).equals("f");
+    boolean mayBeLost = recorded.size() >= 4 && isPromoted() && recorded.get(2).equals("f");
     if ((isLost || mayBeLost) && !isLossAccepted()) {
       throw new StoreException(
-          "%s, so the store was not opened. Return to the server that has them all, or accept the loss: run %s"
-              .formatted(
-                  isLost
-                      ? "the database has lost confirmed commits"
-                      : "the database has failed over without a synchronous replica, and may have lost confirmed commits",
-                  statements.appendByHand(acceptLossWord())));
+          (isLost
+                  ? "the database has lost confirmed commits, so the store was not opened. Return to the server that has them all, or accept the loss: run "
+                  : "the database is on a new timeline and had no synchronous replica, so the store was not opened. A failover may have lost confirmed commits, but a restart of the same server, as under Patroni, has lost none. Return to the server that has all commits. If this is that server, or you accept the loss, run ")
+              + statements.appendByHand(acceptLossWord()));
     }
   }
 
@@ -105,6 +114,13 @@ record LocationFingerprint(
 
   private String code() {
     return "%08x".formatted((table + " " + timeline).hashCode());
+  }
+
+  private boolean isPromoted() {
+    return isSameTable()
+        && !isSameTimeline()
+        && !isStartTime(timeline)
+        && !isStartTime(recorded.get(1));
   }
 
   private boolean isSameTable() {

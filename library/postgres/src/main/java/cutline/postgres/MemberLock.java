@@ -103,16 +103,20 @@ final class MemberLock {
     }
   }
 
-  /** Waits until the lock is free, and takes it. */
+  /**
+   * Waits until the lock is free, and takes it. An operator may stop the owner once {@code onWait}
+   * has run, so we first try the statements that a takeover needs.
+   */
   void standBy(Runnable onWait) throws StoreException {
     for (long polls = 0; !database.run(this::tryLock, session -> giveHeadStart()); polls++) {
-      if (polls == 0) {
-        onWait.run();
-      }
-      database.pause(POLL_INTERVAL);
       if (polls % POLLS_PER_CHECK == 0) {
         watchHolder();
       }
+      if (polls == 0) {
+        database.execute(statements.endHolder("matches no session"), session -> giveHeadStart());
+        onWait.run();
+      }
+      database.pause(POLL_INTERVAL);
     }
   }
 

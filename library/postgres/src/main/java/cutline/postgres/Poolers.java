@@ -3,55 +3,82 @@ package cutline.postgres;
 import static cutline.postgres.Database.ANSWER_TIMEOUT;
 
 import java.sql.SQLException;
-import java.time.Duration;
-import javax.sql.DataSource;
+import java.util.Optional;
 
 /**
  * Recognizes a transaction pooler, which shares the server's sessions among its clients, along with
- * their locks and settings. A busy one can escape this test, so every lock and write also checks
- * that it runs in the session that this process has configured.
+ * their locks and settings.
+ *
+ * <p>Behind any pooler, we take a lock, and then connect again. A session pooler keeps the lock
+ * until its client disconnects, and then releases it. A transaction pooler loses it sooner, or
+ * never releases it. This probe needs only one connection at a time, because a pool may have no
+ * second one. It changes no setting, so other clients don't notice it.
  */
 final class Poolers {
 
-  private static final Duration SECOND_SESSION_TIMEOUT = Duration.ofSeconds(1);
+  /** Closes the current session, and opens another. */
+  interface Reconnect {
+    Session run() throws SQLException;
+  }
+
+  /** The first key of the probe's lock: "cutl" in ASCII. The second is the server's process. */
+  private static final int KEY = 0x6375746c;
 
   /** Returns the server's process, and whether a store has configured its session. */
   private static final Sql READ_SESSION =
       Sql.of("SELECT pg_backend_pid(), (current_setting('cutline.process', true) <> '') IS TRUE");
 
+  /** Ends a query, which then has a row if this session has the probe's lock. */
+  private static final String OWN_LOCK =
+      " FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2 AND pid = pg_backend_pid() AND classid = "
+          + KEY;
+
   private Poolers() {}
 
   /**
-   * Fails if the session is shared with other clients. Call this before you configure the session,
-   * or those clients would get our settings.
+   * Returns a session that isn't shared with other clients, or fails. Call this before you
+   * configure a session, or those clients would get our settings.
    */
-  static void requireOwnSession(Session session, DataSource source) throws SQLException {
-    Object[] row = session.execute(READ_SESSION, ANSWER_TIMEOUT).getFirst();
-    int pid = (Integer) row[0];
-    if ((Boolean) row[1] || (session.isBehindPooler(pid) && isShared(session, pid, source))) {
-      throw new SQLException("the server's session is shared", SqlErrors.SHARED_SESSION);
+  static Session requireOwnSession(Session first, Reconnect reconnect) throws SQLException {
+    Object[] row = first.execute(READ_SESSION, ANSWER_TIMEOUT).getFirst();
+    Object pid = row[0];
+    if ((Boolean) row[1]) {
+      throw shared();
     }
+    // At login, a server announces its real process id, but a pooler has to make one up.
+    if (first.askDriver("getBackendPID").equals(Optional.of(pid))) {
+      return first;
+    }
+    Sql lock = Sql.of("SELECT pg_advisory_lock(?, ?) WHERE pg_backend_pid() = ?", KEY, pid, pid);
+    first.execute(lock, ANSWER_TIMEOUT);
+    if (first.execute(Sql.of("SELECT 1" + OWN_LOCK), ANSWER_TIMEOUT).isEmpty()) {
+      throw shared();
+    }
+    Session second = reconnect.run();
+    if (!isReleased(second, pid)) {
+      throw shared();
+    }
+    return second;
   }
 
   /**
-   * Opens a second connection to find out what kind of pooler this is. A transaction pooler either
-   * lends our idle session to that connection, or moves us to another session. A session pooler
-   * does neither.
+   * Returns whether the pooler has released the probe's lock. If it has lent us the same session
+   * with the lock still in it, we remove the lock. If the lock is in another session, we wait,
+   * because a session pooler needs a moment to reset that.
    */
-  private static boolean isShared(Session session, int pid, DataSource source) throws SQLException {
-    try (Session second = new Session(() -> false, new ServerWarnings(line -> {}))) {
-      second.connect(source, SECOND_SESSION_TIMEOUT);
-      if (pid(second, SECOND_SESSION_TIMEOUT) == pid) {
-        return true;
-      }
+  private static boolean isReleased(Session session, Object pid) throws SQLException {
+    Sql check =
+        Sql.of("SELECT pg_advisory_unlock(?, pid)" + OWN_LOCK, KEY)
+            .then(Sql.of("SELECT set_config('lock_timeout', '5s', true)"))
+            .then(Sql.of("SELECT pg_advisory_xact_lock(?, ?)", KEY, pid));
+    try {
+      return session.execute(check, ANSWER_TIMEOUT).isEmpty();
     } catch (SQLException e) {
-      // A session pooler may have no second session to lend, so this failure proves nothing.
-      // If the server itself is gone, the next statement reports that.
+      throw SqlErrors.LOCKED.equals(e.getSQLState()) ? shared() : e;
     }
-    return pid(session, ANSWER_TIMEOUT) != pid;
   }
 
-  private static int pid(Session session, Duration timeout) throws SQLException {
-    return (Integer) session.execute(READ_SESSION, timeout).getFirst()[0];
+  private static SQLException shared() {
+    return new SQLException("the server's session is shared", SqlErrors.SHARED_SESSION);
   }
 }

@@ -123,7 +123,12 @@ public final class PostgresStore implements Store {
           "the tables have version %s, but this Cutline knows only version %d; upgrade Cutline"
               .formatted(version, Statements.VERSION));
     }
-    first.execute(statements.checkPrivileges(), ANSWER_TIMEOUT);
+    Object timeline = first.execute(statements.checkPrivileges(), ANSWER_TIMEOUT).getFirst()[1];
+    if (LocationFingerprint.isStartTime((String) timeline)) {
+      report.accept(
+          "the database doesn't support pg_current_wal_lsn(), so %s can't tell a failover from a restart of the server. Commits that are lost while it isn't running may go unnoticed; see docs/use/failover.md#servers-that-hide-their-timeline"
+              .formatted(member));
+    }
   }
 
   /** Recovers from an outage that happens before this process has read the head. */

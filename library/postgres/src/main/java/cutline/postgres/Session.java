@@ -10,6 +10,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -58,6 +59,18 @@ final class Session implements AutoCloseable {
           made.setNetworkTimeout(Runnable::run, 0);
           return made;
         });
+    // We send several statements as one transaction, with arrays as parameters. With these
+    // settings, the driver splits the transaction, or fails with an error that names no cause.
+    refuse("preferQueryMode=simple", "getPreferQueryMode", "SIMPLE");
+    refuse("prepareThreshold=-1", "getPrepareThreshold", "-1");
+  }
+
+  private void refuse(String setting, String getter, String value) throws SQLException {
+    if (askDriver(getter).map(String::valueOf).equals(Optional.of(value))) {
+      throw new SQLException(
+          "the driver's setting %s isn't supported; remove it from the URL or the data source"
+              .formatted(setting));
+    }
   }
 
   /**
@@ -77,20 +90,15 @@ final class Session implements AutoCloseable {
   }
 
   /**
-   * Returns whether there is a pooler between us and the server process {@code pid}. At login, a
-   * server announces its real process id, but a pooler has to make one up.
+   * Calls a getter of the driver's {@code PGConnection}. The result is empty with another driver,
+   * or with a pool that hides the driver.
    */
-  boolean isBehindPooler(int pid) {
+  Optional<Object> askDriver(String getter) {
     try {
       Class<?> driver = Class.forName("org.postgresql.PGConnection");
-      return !driver
-          .getMethod("getBackendPID")
-          .invoke(connection.join().unwrap(driver))
-          .equals(pid);
+      return Optional.of(driver.getMethod(getter).invoke(connection.join().unwrap(driver)));
     } catch (ReflectiveOperationException | SQLException e) {
-      // With another driver, or a pool that hides the driver, we can't tell. That is safe,
-      // because every lock and write also checks that it runs in our own session.
-      return false;
+      return Optional.empty();
     }
   }
 

@@ -10,6 +10,11 @@ record Sql(String text, List<Object> parameters) {
     return new Sql(text, List.of(parameters));
   }
 
+  /** Runs a block of PL/pgSQL, which takes no parameters and returns no rows. */
+  static Sql block(String code) {
+    return of("DO " + literal(code));
+  }
+
   static String identifier(String name) {
     return '"' + name.replace("\"", "\"\"") + '"';
   }

@@ -83,7 +83,10 @@ final class SqlErrors {
                   ? "; leave currentSchema out of the URL, and call store(dataSource, schema)"
                   : "";
           case "3D000", NO_SCHEMA -> "; create it, with this role as its owner";
-          case "42501" -> "; use a role that owns the schema and its tables";
+          case "42501" ->
+              reason(e).contains(" pg_")
+                  ? "; let this role use it, as every role may by default"
+                  : "; use a role that owns the schema and its tables";
           case READ_ONLY -> "; connect to the primary, with targetServerType=primary";
           case SHARED_SESSION, DUPLICATE_STATEMENT, Statements.CHECK_FAILED ->
               "; connect directly or through a session pooler, not through a transaction pooler";

@@ -61,8 +61,23 @@ record Statements(String schema, String member, long self) {
       """
       concat_ws('/', (pg_control_system()).system_identifier,
         (SELECT oid FROM pg_database WHERE datname = current_database()), own.tableoid),
-      left(pg_walfile_name(pg_current_wal_lsn()), 8)\
+      current_setting('cutline.timeline')\
       """;
+
+  /**
+   * Finds the {@link LocationFingerprint}'s timeline, which can't change during a session with a
+   * primary. A replica raises the same error as a primary that doesn't support these functions, but
+   * {@link Database#connect} has already refused it.
+   */
+  private static final String FIND_TIMELINE =
+      """
+      BEGIN
+        PERFORM set_config('cutline.timeline', left(pg_walfile_name(pg_current_wal_lsn()), 8), false);
+      EXCEPTION WHEN object_not_in_prerequisite_state OR feature_not_supported THEN
+        PERFORM set_config('cutline.timeline', '%s' || extract(epoch FROM pg_postmaster_start_time()), false);
+      END\
+      """
+          .formatted(LocationFingerprint.START_TIME);
 
   /**
    * The key of the recorded location. No scan reaches it, because the byte 0xFF never occurs in
@@ -85,31 +100,32 @@ record Statements(String schema, String member, long self) {
           AND classid::bigint << 32 | objid::bigint = hashtextextended(?, 0)) AS holder\
       """;
 
-  /** Overrides the role's settings, and marks the session as this process's. */
+  /** Overrides the role's settings, marks the session as this process's, and finds its timeline. */
   static Sql configure(long self) {
     return Sql.of(
-        """
-        SELECT set_config('cutline.process', ?::text, false);
-        SELECT set_config(name, wanted, false) FROM pg_settings JOIN (VALUES
-          -- Every statement names its schema.
-          ('search_path', 'pg_catalog'),
-          -- A commit waits for the disk and any synchronous replica, and warns if it has not.
-          ('synchronous_commit',
-            CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END),
-          ('client_min_messages', 'warning'),
-          ('default_transaction_isolation', 'read committed'),
-          -- The lock of a dead machine is free after about 25 seconds. An idle process keeps its lock.
-          ('tcp_keepalives_idle', '10'), ('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '3'),
-          ('tcp_user_timeout', '25000'),
-          ('idle_session_timeout', '0'), ('statement_timeout', '0'), ('transaction_timeout', '0'),
-          -- A locked table is reported as an outage, and abandoned connections never queue up.
-          ('lock_timeout', '3s'),
-          -- A plan that is made while the table is small must still use the index later.
-          ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('jit', 'off'),
-          ('plan_cache_mode', 'force_generic_plan')
-        ) AS ours (name, wanted) USING (name)\
-        """,
-        self);
+            """
+            SELECT set_config('cutline.process', ?::text, false);
+            SELECT set_config(name, wanted, false) FROM pg_settings JOIN (VALUES
+              -- Every statement names its schema.
+              ('search_path', 'pg_catalog'),
+              -- A commit waits for the disk and any synchronous replica, and warns if it has not.
+              ('synchronous_commit',
+                CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END),
+              ('client_min_messages', 'warning'),
+              ('default_transaction_isolation', 'read committed'),
+              -- The lock of a dead machine is free after about 25 seconds. An idle process keeps its lock.
+              ('tcp_keepalives_idle', '10'), ('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '3'),
+              ('tcp_user_timeout', '25000'),
+              ('idle_session_timeout', '0'), ('statement_timeout', '0'), ('transaction_timeout', '0'),
+              -- A locked table is reported as an outage, and abandoned connections never queue up.
+              ('lock_timeout', '3s'),
+              -- A plan that is made while the table is small must still use the index later.
+              ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('jit', 'off'),
+              ('plan_cache_mode', 'force_generic_plan')
+            ) AS ours (name, wanted) USING (name)\
+            """,
+            self)
+        .then(Sql.block(FIND_TIMELINE));
   }
 
   /**
@@ -133,7 +149,7 @@ record Statements(String schema, String member, long self) {
         END\
         """
             .formatted(Sql.identifier(schema), Sql.literal(schema), VERSION);
-    return Sql.of("DO " + Sql.literal(block));
+    return Sql.block(block);
   }
 
   private Sql sql(String text, Object... parameters) {
@@ -144,9 +160,16 @@ record Statements(String schema, String member, long self) {
     return sql("SELECT max(version) FROM {schema}.cutline_version");
   }
 
-  /** Changes nothing, but fails if the role lacks a privilege. */
+  /**
+   * Changes nothing, but fails if a claim would lack a function or a privilege. The second column
+   * of the result is the timeline.
+   */
   Sql checkPrivileges() {
-    return sql("INSERT INTO {schema}.cutline_member SELECT * FROM {schema}.cutline_member WHERE false ON CONFLICT (name) DO UPDATE SET commits = 0")
+    return sql("SELECT " + ACTUAL_LOCATION + " FROM (SELECT 0 AS tableoid) AS own")
+        .then(sql("SELECT pg_current_xact_id(), pg_advisory_lock(0) WHERE false"))
+        .then(
+            sql(
+                "INSERT INTO {schema}.cutline_member SELECT * FROM {schema}.cutline_member WHERE false ON CONFLICT (name) DO UPDATE SET commits = 0"))
         .then(delete(List.of()))
         .then(put(List.of(), List.of()));
   }
@@ -185,7 +208,8 @@ record Statements(String schema, String member, long self) {
 
   /** Describes the session that has the lock, if any; see {@link MemberLock}. */
   Sql readHolder() {
-    return Sql.of("SELECT activity, awaits_client, is_watchable FROM " + HOLDER, lockName());
+    return chooseRole()
+        .then(Sql.of("SELECT activity, awaits_client, is_watchable FROM " + HOLDER, lockName()));
   }
 
   /**
@@ -193,10 +217,23 @@ record Statements(String schema, String member, long self) {
    * new activity since we read it.
    */
   Sql endHolder(String activity) {
-    return Sql.of(
-        "SELECT pg_terminate_backend(pid) FROM " + HOLDER + " WHERE activity = ?",
-        lockName(),
-        activity);
+    return chooseRole()
+        .then(
+            Sql.of(
+                "SELECT pg_terminate_backend(pid) FROM " + HOLDER + " WHERE activity = ?",
+                lockName(),
+                activity));
+  }
+
+  /**
+   * A session belongs to the role that has logged in, but the server judges us by our current role.
+   * After {@code SET ROLE}, we may not even see the sessions of our own login. So if the current
+   * role can't watch the holder, this returns to the login role until the transaction ends.
+   */
+  private Sql chooseRole() {
+    return Sql.block(
+        "BEGIN IF (SELECT is_watchable FROM %s) IS NOT TRUE THEN SET LOCAL ROLE NONE; END IF; END"
+            .formatted(HOLDER.replace("?", Sql.literal(lockName()))));
   }
 
   /** Returns the head. A new member gets one, with no owner and no commit. */

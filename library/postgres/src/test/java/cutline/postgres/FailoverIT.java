@@ -177,7 +177,7 @@ class FailoverIT {
     store.close();
     failOver();
     String refusal = refusal(source, OF_SESSION, "A");
-    assertThat(refusal).startsWith("the database has failed over without a synchronous replica");
+    assertThat(refusal).contains("A failover may have lost confirmed commits");
     assertThat(refusal(source, OF_SESSION, "A")).isEqualTo(refusal);
 
     follow(replica, refusal);
@@ -224,5 +224,44 @@ class FailoverIT {
     store.close();
     failOver();
     assertThat(refusal(source, OF_SESSION, "A")).contains("may have lost confirmed commits");
+  }
+
+  /**
+   * The guide warns of this: the record that the replica is no longer synchronous never reaches it.
+   */
+  @Test
+  void aReplicaThatWasDownWhenItBecameAsynchronousOnlyMovesTheStore() throws Exception {
+    makeSynchronous();
+    store.recordLocation();
+    replica.kill();
+    reloadSynchronousReplicas("");
+    store.commit(put("lost"));
+    store.close();
+    primary.kill();
+    replica.start();
+    sql(replica, "SELECT pg_promote()");
+    assertThat(isAtRecordedLocationAfterRestart()).isFalse();
+    assertThat(Contents.of(store, "")).containsOnlyKeys("before");
+  }
+
+  /** Patroni starts a primary as a replica, and then promotes it. */
+  @Test
+  void aRestartOnANewTimelineNeedsAnOperatorButLosesNothing() throws Exception {
+    store.commit(put("a"));
+    store.close();
+    primary.kill();
+    primary.shell("touch data/standby.signal");
+    primary.start();
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(() -> sql(primary, "SELECT pg_is_in_recovery()"), "t"::equals);
+    assertThat(refusal(source, OF_SESSION, "A")).startsWith("the server is read-only");
+    sql(primary, "SELECT pg_promote()");
+    String refusal = refusal(source, OF_SESSION, "A");
+    assertThat(refusal).contains("a restart of the same server, as under Patroni, has lost none");
+    follow(primary, refusal);
+    assertThat(isAtRecordedLocationAfterRestart()).isFalse();
+    assertThat(Contents.of(store, "")).containsOnlyKeys("a");
   }
 }

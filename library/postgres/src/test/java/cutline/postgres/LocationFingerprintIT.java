@@ -119,6 +119,55 @@ class LocationFingerprintIT {
     assertThat(isAtRecordedLocation()).isTrue();
   }
 
+  /** The statement has the format of version 0.1.0, so don't adapt it to a new one. */
+  @Test
+  void aLocationThatAnEarlierVersionHasRecordedStillCounts() throws Exception {
+    sql(
+        server,
+        """
+        UPDATE live.cutline_entry SET value = convert_to(format('%s/%s/%s %s f %s',
+          (pg_control_system()).system_identifier, (SELECT oid FROM pg_database WHERE datname = 'bank'),
+          'live.cutline_member'::regclass::oid, left(pg_walfile_name(pg_current_wal_lsn()), 8),
+          pg_current_xact_id()::xid), 'UTF8') WHERE key <> 'a'
+        """);
+    assertThat(isAtRecordedLocation()).isTrue();
+  }
+
+  /** Amazon Aurora is reported to raise these errors. */
+  @ParameterizedTest
+  @ValueSource(strings = {"object_not_in_prerequisite_state", "feature_not_supported"})
+  void withoutATimelineARestartOfTheServerMovesAStoreThatIsNotOpen(String error) throws Exception {
+    recordLocation();
+    sql(
+        server,
+        """
+        ALTER FUNCTION pg_current_wal_lsn RENAME TO hidden;
+        CREATE FUNCTION pg_catalog.pg_current_wal_lsn() RETURNS pg_lsn LANGUAGE plpgsql AS 'BEGIN RAISE %s; END'
+        """
+            .formatted(error));
+    try {
+      try (Store store = open()) {
+        assertThat(store.isAtRecordedLocation()).isFalse();
+        store.recordLocation();
+        server.kill();
+        server.start();
+        store.checkOwner();
+      }
+      assertThat(reports).filteredOn(line -> line.contains("may go unnoticed")).hasSize(1);
+      assertThat(isAtRecordedLocation()).isTrue();
+      server.kill();
+      server.start();
+      assertThat(isAtRecordedLocation()).isFalse();
+      trust();
+      assertThat(isAtRecordedLocation()).isTrue();
+    } finally {
+      sql(
+          server,
+          "DROP FUNCTION pg_current_wal_lsn; ALTER FUNCTION hidden RENAME TO pg_current_wal_lsn");
+    }
+    assertThat(isAtRecordedLocation()).isFalse();
+  }
+
   @Test
   void aCopyOfTheDatabaseHasMoved() throws Exception {
     recordLocation();

@@ -27,10 +27,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** When the lock passes from the owner to a standby node, and when it must not. */
@@ -156,10 +160,58 @@ class MemberLockIT {
     other.setUser("other");
     other.setPassword(PostgresCluster.PASSWORD);
     Future<Store> standby = standBy(other);
-    awaitReports("can't replace the owner of A", 1);
+    assertThat(reports).singleElement().asString().contains("can't replace the owner of A");
     sql(server, "GRANT pg_read_all_stats, pg_signal_backend TO other");
     heartbeat.cancel(false);
     standby.get().checkOwner();
+  }
+
+  /**
+   * In the first case, only the login role may end the owner's session. In the second, only the
+   * other role.
+   */
+  @ParameterizedTest
+  @CsvSource({"app, keeper", "guest, app"})
+  void aStandbyTakesOverAfterSetRole(String login, String role) throws Exception {
+    sql(
+        server,
+        """
+        CREATE ROLE keeper ROLE app; CREATE ROLE guest LOGIN NOINHERIT PASSWORD '%s' IN ROLE app;
+        GRANT ALL ON ALL TABLES IN SCHEMA public TO keeper; ALTER ROLE %s SET role = %s
+        """
+            .formatted(PostgresCluster.PASSWORD, login, role));
+    try {
+      PGSimpleDataSource source = source(server);
+      source.setUser(login);
+      Future<Store> standby = standBy(source);
+      assertThat(reports).isEmpty();
+      heartbeat.cancel(false);
+      standby.get().commit(put("after"));
+    } finally {
+      sql(server, "ALTER ROLE app RESET role; DROP OWNED BY keeper; DROP ROLE keeper, guest");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "pg_control_system",
+        "pg_current_wal_lsn",
+        "pg_walfile_name",
+        "pg_current_xact_id",
+        "pg_advisory_lock(bigint)",
+        "pg_terminate_backend"
+      })
+  void aProcessThatCouldNotTakeOverDoesNotStandBy(String function) throws Exception {
+    sql(server, "REVOKE EXECUTE ON FUNCTION %s FROM PUBLIC".formatted(function));
+    try {
+      assertThatThrownBy(() ->
+              new PostgresStore(
+                  source(server), PUBLIC, "A", Assertions::fail, reports::add, () -> {}))
+          .hasMessageMatching("permission denied for function pg_.*; let this role use it.*");
+    } finally {
+      sql(server, "GRANT EXECUTE ON FUNCTION %s TO PUBLIC".formatted(function));
+    }
   }
 
   @Test

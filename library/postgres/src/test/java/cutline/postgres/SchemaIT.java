@@ -9,6 +9,7 @@ import static cutline.postgres.Databases.source;
 import static cutline.postgres.Databases.sql;
 import static cutline.postgres.Schema.OF_SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import cutline.runtime.contract.Contents;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +53,27 @@ class SchemaIT {
     public Connection getConnection() throws SQLException {
       lent = super.getConnection();
       lent.createStatement().execute(first);
+      return lent;
+    }
+  }
+
+  /** Lends one connection at a time. Before each but the first, it runs {@link #meanwhile}. */
+  private static final class PoolOfOne extends PGSimpleDataSource {
+    private static final long serialVersionUID = 1;
+    transient Callable<?> meanwhile = () -> true;
+    private transient Connection lent;
+
+    PoolOfOne(PGSimpleDataSource source) {
+      setUrl(source.getUrl());
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+      if (lent != null) {
+        await().atMost(TIMEOUT).until(lent::isClosed);
+        assertThatCode(meanwhile::call).doesNotThrowAnyException();
+      }
+      lent = super.getConnection();
       return lent;
     }
   }
@@ -190,7 +213,7 @@ class SchemaIT {
   void aSessionPoolerWorks(int sessions) throws Exception {
     PGSimpleDataSource pooled = startPooler("pool_mode=session default_pool_size=" + sessions);
     for (String key : new String[] {"a", "b"}) {
-      try (Store store = PostgresStore.open(pooled, LIVE, "A", _ -> {})) {
+      try (Store store = PostgresStore.open(new PoolOfOne(pooled), LIVE, "A", _ -> {})) {
         store.commit(put(key));
         assertThat(Contents.of(store, "")).containsKeys("a", key);
       }
@@ -200,7 +223,13 @@ class SchemaIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"default_pool_size=1", "server_round_robin=0", "server_round_robin=1"})
+  @ValueSource(
+      strings = {
+        "default_pool_size=1",
+        "server_round_robin=0",
+        "server_round_robin=1",
+        "server_reset_query_always=1"
+      })
   void aTransactionPoolerIsRefusedBeforeAnythingIsChanged(String setting) throws Exception {
     PGSimpleDataSource pooled = startPooler("pool_mode=transaction " + setting);
     if (setting.startsWith("server_round_robin")) {
@@ -212,10 +241,50 @@ class SchemaIT {
       }
     }
     assertThat(refusal(pooled, LIVE, "A")).endsWith("not through a transaction pooler");
+    assertThat(refusal(new PoolOfOne(pooled), LIVE, "A")).endsWith("a transaction pooler");
+    assertThat(sql(server, "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'"))
+        .isEqualTo("0");
     assertThat(sql(server, USED)).isEmpty();
     try (Connection neighbor = pooled.getConnection();
         ResultSet result = neighbor.createStatement().executeQuery("SHOW enable_seqscan")) {
       assertThat(result.next() && result.getBoolean(1)).isTrue();
+    }
+  }
+
+  @Test
+  void aTransactionPoolerIsRefusedIfItLendsTheProbedSessionToAnotherClient() throws Exception {
+    PGSimpleDataSource pooled = startPooler("pool_mode=transaction");
+    try (Connection neighbor = pooled.getConnection()) {
+      PoolOfOne single = new PoolOfOne(pooled);
+      single.meanwhile = () -> neighbor.createStatement().execute("BEGIN");
+      assertThat(refusal(single, LIVE, "A")).endsWith("not through a transaction pooler");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"preferQueryMode=simple", "prepareThreshold=-1"})
+  void anUnsupportedSettingOfTheDriverIsRefusedByName(String setting) throws Exception {
+    pool.setUrl(server.jdbcUrl("bank", "app") + "&" + setting);
+    assertThat(refusal(pool, LIVE, "A")).contains(setting);
+    assertThat(sql(server, USED)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "preferQueryMode=extendedForPrepared",
+        "prepareThreshold=0",
+        "prepareThreshold=1",
+        "binaryTransfer=false",
+        "stringtype=unspecified",
+        "autosave=always"
+      })
+  void otherSettingsOfTheDriverWork(String setting) throws Exception {
+    pool.setUrl(server.jdbcUrl("bank", "app") + "&" + setting);
+    try (Store store = open(LIVE, "A")) {
+      store.commit(put("a"));
+      store.recordLocation();
+      assertThat(Contents.of(store, "")).containsOnlyKeys("a");
     }
   }
 }
