@@ -39,10 +39,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UserCodeTest {
 
   enum Fault {
-    UNCHECKED,
-    CHECKED,
-    ERROR,
-    HANG
+    UNCHECKED(2),
+    CHECKED(2),
+    ERROR(3),
+    HANG(4);
+
+    final int column;
+
+    Fault(int column) {
+      this.column = column;
+    }
   }
 
   /** What makes B run the faulty code. */
@@ -96,8 +102,7 @@ class UserCodeTest {
         .map(line -> line.split(" +"))
         .flatMap(row ->
             Stream.of(Fault.values())
-                .map(fault ->
-                    Arguments.of(row[0], row[1], fault, row[1 + Math.max(1, fault.ordinal())])));
+                .map(fault -> Arguments.of(row[0], row[1], fault, row[fault.column])));
   }
 
   /** Appends its input to its state, stores it, and sends it to A. It is also its own codec. */

@@ -211,7 +211,7 @@ final class World<S, M> implements InstantSource {
 
   /** Passes an exception on as the user's code has thrown it, even if it is a checked one. */
   @SuppressWarnings("unchecked") // The cast must not be checked.
-  private static <E extends Throwable> E undeclared(Throwable thrown) throws E {
+  private static <E extends Throwable> RuntimeException undeclared(Throwable thrown) throws E {
     throw (E) thrown;
   }
 
