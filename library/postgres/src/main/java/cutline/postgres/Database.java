@@ -151,6 +151,9 @@ final class Database {
     } catch (StoreException e) {
       end(String.valueOf(e.getMessage()));
       throw e;
+    } catch (Error e) {
+      disconnect(); // The session may hold half a commit, and a poison record is still to come.
+      throw e;
     }
   }
 

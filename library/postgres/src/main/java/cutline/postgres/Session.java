@@ -197,6 +197,9 @@ final class Session implements AutoCloseable {
               "the server or its synchronous replica hasn't answered for %d s".formatted(seconds));
         }
       } catch (ExecutionException e) {
+        if (e.getCause() instanceof Error error) {
+          throw error; // The heap may be too small for this commit, which is no fault of the store.
+        }
         throw e.getCause() instanceof SQLException failure
             ? failure
             : new SQLException(e.getCause());

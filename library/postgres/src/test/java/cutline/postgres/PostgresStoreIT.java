@@ -312,6 +312,34 @@ class PostgresStoreIT extends StoreContract {
     assertThat(reports).hasSize(3);
   }
 
+  /** The process must still be able to commit a poison record for whatever has filled its heap. */
+  @Test
+  void anErrorInTheDriverReachesTheCallerAndLeavesTheStoreUsable() throws Exception {
+    AtomicBoolean fails = new AtomicBoolean();
+    DataSource fragile =
+        proxy(
+            DataSource.class,
+            (_, _, _) -> {
+              Connection physical = source.getConnection();
+              return proxy(
+                  Connection.class,
+                  (_, method, arguments) -> {
+                    if (method.getName().equals("prepareStatement") && fails.getAndSet(false)) {
+                      throw new OutOfMemoryError("planned");
+                    }
+                    return method.invoke(physical, arguments);
+                  });
+            });
+    store.close();
+    store = PostgresStore.open(fragile, OF_SESSION, "A", reports::add);
+    fails.set(true);
+
+    assertThatThrownBy(() -> store.commit(put("large"))).isInstanceOf(OutOfMemoryError.class);
+    store.commit(put("record"));
+
+    assertThat(Contents.of(store, "")).containsOnlyKeys("record");
+  }
+
   @Test
   void closingEndsAPooledConnection() throws Exception {
     store.close();

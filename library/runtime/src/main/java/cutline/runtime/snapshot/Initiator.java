@@ -38,7 +38,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -409,7 +408,7 @@ public final class Initiator<S, M> {
   private SnapshotResult<S, M> decode(
       SnapshotId id, SnapshotResult<LocalSnapshot, ByteString> result, boolean needsContent) {
     Assembly<S, M> decoded = new Assembly<>(id, context.topology().names());
-    for (String member : needsContent ? result.states().keySet() : Set.<String>of()) {
+    for (String member : needsContent ? result.states().keySet() : List.<String>of()) {
       try {
         decoded.report(
             Parts.decode(
