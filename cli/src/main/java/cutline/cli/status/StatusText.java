@@ -33,6 +33,11 @@ final class StatusText {
     status
         .statuses()
         .forEach((name, reply) -> {
+          if (reply.getCheck() == Status.Check.STALE) {
+            lines.add(
+                colors.bad(
+                    name + " lacks its latest state, so its balance may be wrong; see its log"));
+          }
           int blocked = BankStatus.blocked(reply);
           if (blocked > 0) {
             lines.add(
@@ -53,16 +58,24 @@ final class StatusText {
       String reason = status.reasons().get(member.name());
       return List.of(member.name(), address, colors.bad("not reachable (%s)".formatted(reason)));
     }
-    String state = BankStatus.state(reply);
     return List.of(
         member.name(),
         address,
-        state.equals("started") ? colors.good(state) : colors.notable(state),
+        state(reply, colors),
         Formats.number(reply.getBalance()),
         Formats.number(reply.getSent()),
         Formats.number(reply.getReceived()),
         BankStatus.connected(reply) + "/" + reply.getPeersCount(),
         String.valueOf(reply.getOpenCount()));
+  }
+
+  private static String state(Status reply, Colors colors) {
+    String state = BankStatus.state(reply);
+    return switch (reply.getCheck()) {
+      case PASSED -> state.equals("started") ? colors.good(state) : colors.notable(state);
+      case STALE -> colors.bad("stale");
+      case WAITING, UNRECOGNIZED -> colors.notable("waiting for peers");
+    };
   }
 
   private static String sum(BankStatus status) {

@@ -133,6 +133,8 @@ class WrongDataIT {
     for (int start = 0; start < 2; start++) {
       Program clone = branch("A", portOfA, "clone");
       clone.awaitErr("A was started from an old copy .*: B remembers an incarnation of A that .*");
+      assertThat(CommandResult.run("status", "--bank", "127.0.0.1:" + portOfB).out())
+          .contains(":" + portOfA + "  stale  ");
       kill(clone);
     }
     a = branch("A", portOfA, "data/A");

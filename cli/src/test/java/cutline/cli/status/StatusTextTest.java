@@ -35,6 +35,23 @@ class StatusTextTest {
   }
 
   @Test
+  void showsMembersThatHaveNotPassedTheStartUpCheck() {
+    BankStatus status =
+        new Statuses(7)
+            .says("A", Statuses.started(4, 0, 0, 0, 1).setCheck(Status.Check.STALE))
+            .says("B", Statuses.started(3, 0, 0, 0, 1).setCheck(Status.Check.WAITING))
+            .now();
+    assertThat(text(status))
+        .contains(":9091  stale  ", ":9092  waiting for peers  ", "A lacks its latest state");
+    assertThat(StatusJson.line(status))
+        .containsSubsequence(
+            "\"state\":\"started\"",
+            "\"check\":\"stale\"",
+            "\"state\":\"started\"",
+            "\"check\":\"waiting\"");
+  }
+
+  @Test
   void namesUdpInAddresses() {
     assertThat(text(new Statuses(7).over(ChannelOrder.NON_FIFO).isAway("A", "no answer").now()))
         .contains("  A       127.0.0.1:9091 (UDP)  not reachable (no answer)\n");
@@ -108,10 +125,10 @@ class StatusTextTest {
         .isEqualTo(
             """
             {"schema":"cutline.status/2","bank":"aade64b1881ed4f364a2075f52bbedd4","total":4000,"transport":"tcp","members":[\
-            {"name":"A","host":"127.0.0.1","port":9091,"state":"started","balance":808,"sent":1234,"received":1199,"blocked":0,"connected":2,"peers":3,"openSnapshots":[],"reason":null},\
-            {"name":"B","host":"127.0.0.1","port":9092,"state":"paused","balance":962,"sent":96,"received":120,"blocked":0,"connected":2,"peers":3,"openSnapshots":["A.1.7","B.1.2"],"reason":null},\
-            {"name":"C","host":"127.0.0.1","port":9093,"state":"unreachable","balance":null,"sent":null,"received":null,"blocked":null,"connected":null,"peers":null,"openSnapshots":null,"reason":"nothing is listening at 127.0.0.1:9093"},\
-            {"name":"D","host":"127.0.0.1","port":9094,"state":"waiting","balance":1000,"sent":0,"received":0,"blocked":0,"connected":2,"peers":3,"openSnapshots":[],"reason":null}]}\
+            {"name":"A","host":"127.0.0.1","port":9091,"state":"started","balance":808,"sent":1234,"received":1199,"blocked":0,"connected":2,"peers":3,"openSnapshots":[],"reason":null,"check":"passed"},\
+            {"name":"B","host":"127.0.0.1","port":9092,"state":"paused","balance":962,"sent":96,"received":120,"blocked":0,"connected":2,"peers":3,"openSnapshots":["A.1.7","B.1.2"],"reason":null,"check":"passed"},\
+            {"name":"C","host":"127.0.0.1","port":9093,"state":"unreachable","balance":null,"sent":null,"received":null,"blocked":null,"connected":null,"peers":null,"openSnapshots":null,"reason":"nothing is listening at 127.0.0.1:9093","check":null},\
+            {"name":"D","host":"127.0.0.1","port":9094,"state":"waiting","balance":1000,"sent":0,"received":0,"blocked":0,"connected":2,"peers":3,"openSnapshots":[],"reason":null,"check":"passed"}]}\
             """);
   }
 }

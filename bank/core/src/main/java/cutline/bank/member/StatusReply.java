@@ -33,6 +33,12 @@ final class StatusReply {
             .setReceived(now.received())
             .setPaused(now.isPaused())
             .setEpoch(now.epoch())
+            .setCheck(
+                switch (access.startupState()) {
+                  case RUNNING -> Status.Check.PASSED;
+                  case PROBING, CONNECTING -> Status.Check.WAITING;
+                  case STALE -> Status.Check.STALE;
+                })
             .setNonFifo(BankRequests.isNonFifo(bank.order()));
     if (inquiry.getMembers()) {
       status.addAllMembers(BankRequests.members(bank));

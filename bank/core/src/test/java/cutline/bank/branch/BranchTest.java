@@ -118,6 +118,7 @@ class BranchTest {
                 .setBank(bank.id())
                 .setTotal(4_001)
                 .setBalance(2_001)
+                .setCheck(Status.Check.WAITING)
                 .addPeers(Peer.newBuilder().setName("B"))
                 .build());
     assertThat(asker.ask(init()).getStatus()).isEqualTo(ready);

@@ -28,7 +28,8 @@ public record StatusJson(
       @Nullable Long connected,
       @Nullable Integer peers,
       @Nullable List<String> openSnapshots,
-      @Nullable String reason) {
+      @Nullable String reason,
+      @Nullable String check) {
 
     static MemberStatus of(Member member, BankStatus status) {
       Status reply = status.statuses().get(member.name());
@@ -44,7 +45,16 @@ public record StatusJson(
           get(reply, BankStatus::connected),
           get(reply, Status::getPeersCount),
           get(reply, known -> known.getOpenList().stream().map(OpenSnapshot::getSnapshot).toList()),
-          status.reasons().get(member.name()));
+          status.reasons().get(member.name()),
+          get(reply, MemberStatus::check));
+    }
+
+    private static String check(Status reply) {
+      return switch (reply.getCheck()) {
+        case PASSED -> "passed";
+        case STALE -> "stale";
+        case WAITING, UNRECOGNIZED -> "waiting";
+      };
     }
 
     private static <T> @Nullable T get(@Nullable Status reply, Function<Status, T> what) {

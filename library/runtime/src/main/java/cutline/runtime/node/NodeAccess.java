@@ -21,6 +21,7 @@ import cutline.runtime.listener.PeerStatus;
 import cutline.runtime.listener.ProcessEvent;
 import cutline.runtime.listener.TaggedId;
 import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.status.Status;
 import cutline.runtime.snapshot.SnapshotProtocols;
 import cutline.runtime.store.StoreKey;
 import java.time.Duration;
@@ -211,6 +212,11 @@ public final class NodeAccess<S, M> implements Sender<M> {
    */
   public void retryTimer(String key) {
     transactions().timers().retry(key);
+  }
+
+  /** Returns how far the start-up check has come. */
+  public Status.State startupState() {
+    return engine.context().status().state();
   }
 
   /** Returns the peers that must verify this process's store before it confirms a request. */

@@ -35,7 +35,8 @@ public final class Status {
     reason = why;
   }
 
-  State state() {
+  /** Returns how far the start-up check has come. */
+  public State state() {
     return state;
   }
 
