@@ -36,13 +36,16 @@ public final class IncarnationHistory {
     current = new Incarnation(local.incarnation(), context.nonce());
 
     // The history is missing or out of date if a version without it has run, or an operator has
-    // chosen this store. Then we accept any earlier incarnation that a peer remembers.
+    // chosen this store. Then we accept any earlier incarnation that a peer remembers. A name that
+    // the store has never met still gets no nonce, so that a mistyped one can be taken out again.
     context.topology().names().forEach(peer -> lastMet.put(peer, current));
     lastMet.remove(context.name());
     SavedStarts saved = store.get(StoreKey.STARTS.key(), SavedStarts.parser());
-    if (saved.getIncarnation() == current.counter() - 1) {
-      for (SavedStart start : saved.getStartsList()) {
+    for (SavedStart start : saved.getStartsList()) {
+      if (saved.getIncarnation() == current.counter() - 1) {
         lastMet.replace(start.getPeer(), new Incarnation(start.getIncarnation(), start.getNonce()));
+      } else if (start.getNonce() == NONE.nonce()) {
+        lastMet.replace(start.getPeer(), new Incarnation(current.counter(), NONE.nonce()));
       }
     }
 
@@ -56,8 +59,7 @@ public final class IncarnationHistory {
    */
   static boolean mayHaveMet(BufferedStore store, String peer) throws Store.StoreException {
     return store.get(StoreKey.STARTS.key(), SavedStarts.parser()).getStartsList().stream()
-        .noneMatch(
-            start -> start.getPeer().equals(peer) && start.getIncarnation() == NONE.counter());
+        .noneMatch(start -> start.getPeer().equals(peer) && start.getNonce() == NONE.nonce());
   }
 
   public Incarnation current() {
