@@ -108,7 +108,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
 
   /**
    * Sets the directory in which the node stores its state, so that the node can resume after a
-   * restart. A store or {@link #inMemory} is required.
+   * restart. At first, it must be missing or empty, except for {@code lost+found}. A store or
+   * {@link #inMemory} is required.
    *
    * @throws IllegalStateException if your build has excluded RocksDB
    */
@@ -274,9 +275,9 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * verified its store.
    *
    * <p>If the store hasn't moved, or is {@linkplain #inMemory in memory}, the check skips peers
-   * that it can't reach. If the store is new, or was copied, reloaded or promoted, the check waits
-   * for every peer. If a peer reports that the store is stale, all requests are refused with {@link
-   * RefusedException.Reason#OUTDATED_STATE}.
+   * that it can't reach. If the store is new, has only run without peers, or was copied, reloaded
+   * or promoted, the check waits for every peer. If a peer reports that the store is stale, all
+   * requests are refused with {@link RefusedException.Reason#OUTDATED_STATE}.
    *
    * <p>Without {@link #tls}, nodes on the same machine accept each other only if they run as the
    * same user. They prove it with the secret in {@code ~/.cutline/key}, which this method creates

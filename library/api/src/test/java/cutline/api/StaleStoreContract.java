@@ -309,6 +309,27 @@ abstract class StaleStoreContract {
   }
 
   @Test
+  void aStoreThatHasOnlyRunAloneSkipsNoPeerUntilAnOperatorTrustsIt() throws Exception {
+    var alone =
+        Cutline.node("A", new Wallet())
+            .listen(Integer.parseInt(ports.getFirst()))
+            .codec(Codec.json(Integer.class, Integer.class));
+    useStore(alone, "A");
+    try (var node = alone.start()) {
+      assertThat(balance(node)).succeedsWithin(Nodes.TIMEOUT);
+    }
+    start("A", "A");
+    var refused = balance(start("A", "A"));
+    assertRefused(refused, Reason.PEER_OFFLINE, "Its store has only run alone");
+    stop("A");
+
+    follow(refusal(refused));
+    for (int start = 0; start < 2; start++) {
+      assertThat(balance(start("A", "A"))).succeedsWithin(Nodes.TIMEOUT);
+    }
+  }
+
+  @Test
   void aMovedStoreFiresNoTimerUntilAnOperatorDoesWithoutTheMissingPeer() throws Exception {
     startAll();
     node("B").run((_, context) -> context.setTimer("t", context.now().plusSeconds(5))).join();

@@ -224,10 +224,20 @@ public final class PostgresStore implements Store {
   }
 
   @Override
-  public synchronized void recordLocation() throws StoreException {
+  public void recordLocation() throws StoreException {
+    setLocationVerified(true);
+  }
+
+  @Override
+  public boolean forgetLocation() throws StoreException {
+    setLocationVerified(false);
+    return true;
+  }
+
+  private synchronized void setLocationVerified(boolean isVerified) throws StoreException {
     commit(new Batch()); // Claims the state, if this process hasn't done so yet.
-    isLocationVerified = true;
-    isSynchronous = write(statements.recordLocation(head, true));
+    isLocationVerified = isVerified;
+    isSynchronous = write(statements.recordLocation(head, isVerified));
   }
 
   @Override

@@ -8,57 +8,139 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tells whether a store has moved. A copy of a directory may lack the latest commits, and nothing
- * in the data shows that. So the store records a fingerprint of its files that copying doesn't
- * preserve, and compares it with the actual one whenever it is opened.
+ * in the data shows that. So the store records properties of its files that copying doesn't
+ * preserve, and compares them with the actual ones whenever it is opened. Either of two is enough:
+ *
+ * <ul>
+ *   <li>The <i>stamp</i>, which is recorded when the store is closed: the content and the birth
+ *       time of {@code CURRENT}. RocksDB replaces that file at each start, so an earlier copy has
+ *       another content, and can't bring back the old birth time. The stamp survives {@code chmod}
+ *       and {@code chown}.
+ *   <li>The <i>fingerprint</i>, which is all that is recorded after a crash. A copy may then be
+ *       from the same run, and {@code cp} overwrites files without changing their birth times. Only
+ *       their change times show that, so the fingerprint can't survive {@code chmod}.
+ * </ul>
  *
  * <p>An operator can overrule a refusal by creating the file {@code TRUST-<code>} or {@code
- * ACCEPT-LOSS-<code>}. The code is a hash of the fingerprint, so the file has no effect in a copy.
- * It works only once, because opening the store deletes it.
+ * ACCEPT-LOSS-<code>}. The code is a hash of the stamp, so the file survives a new mount, works
+ * only at the next start, and has no effect in a copy.
  */
 final class LocationFingerprint {
 
+  private static final String CURRENT = "CURRENT";
+
+  /** The files whose change times count. None of them is a secret. */
+  static final Set<String> WATCHED = Set.of(StoreDirectory.FORMAT, EndMark.NAME, CURRENT);
+
+  /** How far apart the two times may be that one write has set, in milliseconds. */
+  private static final long MAX_WRITE_SKEW = 10;
+
   private final Path directory;
-  private final byte[] fingerprint;
+  private final boolean hasBirthTimes;
+  private final String fingerprint;
+
+  /** The lines of a record that show that the store hasn't moved. */
+  private final List<String> proofs;
+
   private final Path trustFile;
   private final Path acceptLossFile;
   private boolean isLossAccepted;
 
+  /** Examines the files. Call this before RocksDB opens them. */
   LocationFingerprint(Path directory) throws IOException {
     this.directory = directory.toAbsolutePath();
-    fingerprint = fingerprintOf(directory).getBytes(UTF_8);
-    String code = "%08x".formatted(Arrays.hashCode(fingerprint));
-    trustFile = this.directory.resolve("TRUST-" + code);
-    acceptLossFile = this.directory.resolve("ACCEPT-LOSS-" + code);
+    boolean isUnix = directory.getFileSystem().supportedFileAttributeViews().contains("unix");
+    hasBirthTimes = !isUnix || hasBirthTimes(directory);
+
+    // Copying the format file gives it a new change time. But rsync skips that file, because its
+    // content never changes. It does replace the end mark, which then has a new birth time, and
+    // perhaps a new inode number. Version 0.1.0 recorded no birth time.
+    Path format = directory.resolve(StoreDirectory.FORMAT);
+    Path end = directory.resolve(EndMark.NAME);
+    String withoutBirth =
+        isUnix
+            ? changeTime(format) + " " + Files.getAttribute(end, "unix:ino")
+            : birthTime(format).toString();
+    fingerprint = hasBirthTimes ? withoutBirth + " " + birthTime(end) : withoutBirth;
+    proofs =
+        isUnix && wasPutBack(end) ? List.of(stamp()) : List.of(stamp(), fingerprint, withoutBirth);
+
+    trustFile = operatorFile("TRUST");
+    acceptLossFile = operatorFile("ACCEPT-LOSS");
     isLossAccepted = Files.exists(acceptLossFile);
   }
 
   /**
-   * Returns the format file's change time and the end mark's inode. Copying the format file gives
-   * it a new change time, even if the copy overwrites an existing file. But rsync skips that file,
-   * because its content never changes. It does replace the end mark, which then has a new inode.
+   * Returns whether files have birth times that a copy can't preserve. Java doesn't say: where it
+   * knows none, it returns the modification time, or 1970. And on macOS, backdating a file also
+   * backdates its birth. So we backdate a new file, and see whether it still looks new.
    */
-  private static String fingerprintOf(Path directory) throws IOException {
-    Path format = directory.resolve(StoreDirectory.FORMAT);
-    if (!directory.getFileSystem().supportedFileAttributeViews().contains("unix")) {
-      return Files.getAttribute(format, "creationTime").toString();
+  private static boolean hasBirthTimes(Path directory) throws IOException {
+    Path probe = directory.resolve(StoreDirectory.DRAFT);
+    FileTime longAgo = FileTime.fromMillis(1_000_000_000_000L);
+    try {
+      Files.setLastModifiedTime(Files.write(probe, new byte[0]), longAgo);
+      return birthTime(probe).compareTo(longAgo) > 0;
+    } catch (IOException e) {
+      return false; // Some file systems refuse to set times.
+    } finally {
+      Files.deleteIfExists(probe);
     }
-    return Files.getAttribute(format, "unix:ctime")
-        + " "
-        + Files.getAttribute(directory.resolve(EndMark.NAME), "unix:ino");
+  }
+
+  /**
+   * Our own writes set a file's modification time and its change time together. A tool that puts
+   * back a copy with its old modification time can't also set the change time. That reveals the
+   * copy even without birth times, and if the file system has reused the inode number.
+   */
+  private static boolean wasPutBack(Path file) throws IOException {
+    long skew = changeTime(file).toMillis() - Files.getLastModifiedTime(file).toMillis();
+    return Math.abs(skew) > MAX_WRITE_SKEW;
+  }
+
+  private static FileTime changeTime(Path file) throws IOException {
+    return (FileTime) Files.getAttribute(file, "unix:ctime");
+  }
+
+  private static FileTime birthTime(Path file) throws IOException {
+    return (FileTime) Files.getAttribute(file, "creationTime");
+  }
+
+  /** Without birth times, the stamp has the change time, so it doesn't survive {@code chmod}. */
+  private String stamp() {
+    Path current = directory.resolve(CURRENT);
+    try {
+      return Files.readString(current).strip()
+          + " "
+          + (hasBirthTimes ? birthTime(current) : changeTime(current));
+    } catch (IOException e) {
+      return ""; // The store is new, or is damaged and won't open.
+    }
+  }
+
+  private Path operatorFile(String decision) {
+    return directory.resolve("%s-%08x".formatted(decision, stamp().hashCode()));
   }
 
   /**
    * Returns the value to store as the recorded location. Until the store is verified at this
-   * location, that value is empty, so it matches no fingerprint after a restart either.
+   * location, that value is empty, so it matches nothing after a restart either.
    */
   byte[] record(boolean isVerified) {
-    return isVerified ? fingerprint : new byte[0];
+    return isVerified ? fingerprint.getBytes(UTF_8) : new byte[0];
+  }
+
+  /** Returns the record of a verified store that will commit nothing more until its next start. */
+  byte[] lastRecord() {
+    return (fingerprint + "\n" + stamp()).getBytes(UTF_8);
   }
 
   /**
@@ -76,7 +158,9 @@ final class LocationFingerprint {
       report.accept("the store is trusted without its peers, because of " + trustFile);
       return true;
     }
-    return recorded == null ? hasData : Arrays.equals(recorded, fingerprint);
+    return recorded == null
+        ? hasData
+        : new String(recorded, UTF_8).lines().anyMatch(proofs::contains);
   }
 
   boolean isLossAccepted() {
@@ -84,11 +168,11 @@ final class LocationFingerprint {
   }
 
   String howToAcceptLoss() {
-    return "create the file " + acceptLossFile;
+    return "create the file " + operatorFile("ACCEPT-LOSS");
   }
 
   String howToTrust() {
-    return "create the file " + trustFile;
+    return "create the file " + operatorFile("TRUST");
   }
 
   void requireLossAccepted(String cause) throws StoreException {

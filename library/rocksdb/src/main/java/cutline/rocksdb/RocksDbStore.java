@@ -101,7 +101,7 @@ public final class RocksDbStore implements Store {
       StoreDirectory claimed = StoreDirectory.claim(directory, report);
       @Nullable RocksDbStore store = null;
       try {
-        store = recover(claimed, new LocationFingerprint(directory), report, changes);
+        store = recover(claimed, new LocationFingerprint(claimed.path()), report, changes);
         store.checkLocation(report);
         return store;
       } catch (Throwable e) {
@@ -179,6 +179,13 @@ public final class RocksDbStore implements Store {
   public synchronized void recordLocation() throws StoreException {
     requireUsable();
     write(writes -> writes.put(LOCATION_KEY, location.record(true)));
+  }
+
+  @Override
+  public synchronized boolean forgetLocation() throws StoreException {
+    requireUsable();
+    write(writes -> writes.put(LOCATION_KEY, location.record(false)));
+    return true;
   }
 
   @Override
@@ -284,10 +291,21 @@ public final class RocksDbStore implements Store {
     }
     closed = true;
     if (stopReason == null) {
+      recordClosing();
       stopReason = "the store in " + directory + " is closed";
     }
     closeDatabase();
     directory.close();
+  }
+
+  private void recordClosing() {
+    try {
+      if (!Arrays.equals(database.get(LOCATION_KEY), location.record(false))) {
+        write(writes -> writes.put(LOCATION_KEY, location.lastRecord()));
+      }
+    } catch (RocksDBException | StoreException e) {
+      // Nothing is lost: the next start finds the store as it would after a crash.
+    }
   }
 
   private void closeDatabase() {

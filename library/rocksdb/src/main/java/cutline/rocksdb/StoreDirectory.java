@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -32,8 +33,15 @@ import java.util.stream.Stream;
 final class StoreDirectory implements AutoCloseable {
 
   static final String FORMAT = "CUTLINE";
-  private static final String NEW_FORMAT = "CUTLINE.new";
+  static final String DRAFT = "CUTLINE.new";
   private static final String LOCK = "CUTLINE.lock";
+
+  /** The store's directory in the root of a volume. */
+  private static final String INNER = "CUTLINE.store";
+
+  /** What a directory may contain before it has a store. */
+  private static final Set<String> HARMLESS = Set.of(LOCK, DRAFT, INNER, "lost+found");
+
   private static final int VERSION = 2;
   private static final Pattern FORMAT_LINE = Pattern.compile("cutline\\.store/([1-9]\\d{0,8})\n");
 
@@ -60,6 +68,12 @@ final class StoreDirectory implements AutoCloseable {
       throws IOException, StoreException {
     make(path);
     requireStoreOrEmpty(path);
+    // A store must be private, but a volume's root has to keep its mode. Kubernetes, for one, would
+    // answer a new mode by changing that of every file at the next mount.
+    Path inner = path.resolve(INNER);
+    if (!Files.exists(path.resolve(FORMAT)) && (Files.exists(inner) || isVolumeRoot(path))) {
+      return claim(inner, report);
+    }
     Path claim = path.toRealPath();
     if (!CLAIMED.add(claim)) {
       throw inUse(path, "this process; close that store first");
@@ -81,6 +95,12 @@ final class StoreDirectory implements AutoCloseable {
       CLAIMED.remove(claim);
       throw e;
     }
+  }
+
+  private static boolean isVolumeRoot(Path path) throws IOException {
+    return path.getFileSystem().supportedFileAttributeViews().contains("unix")
+        && !Files.getAttribute(path, "unix:dev")
+            .equals(Files.getAttribute(path.resolve(".."), "unix:dev"));
   }
 
   /**
@@ -115,15 +135,20 @@ final class StoreDirectory implements AutoCloseable {
     if (!PrivateFiles.isExposed(path)) {
       return;
     }
+    if (isVolumeRoot(path)) {
+      report.accept(
+          "other users may have access to %s, which is a volume's root; stop this process, and move the store's files into %s"
+              .formatted(path, path.resolve(INNER)));
+      return;
+    }
     if (!PrivateFiles.tryRestrict(path)) {
       report.accept(PrivateFiles.cannotRestrict(path));
       return;
     }
     try (Stream<Path> files = Files.list(path)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        // Skip the format file, which is no secret. Its change time is part of the location
-        // fingerprint, so new permissions would make the store count as moved.
-        if (!file.endsWith(FORMAT)) {
+        // New permissions on a watched file would make the store count as moved.
+        if (!LocationFingerprint.WATCHED.contains(file.getFileName().toString())) {
           PrivateFiles.tryRestrict(file);
         }
       }
@@ -143,11 +168,15 @@ final class StoreDirectory implements AutoCloseable {
       return;
     }
     try (Stream<Path> files = Files.list(path)) {
-      if (files
-          .map(file -> file.getFileName().toString())
-          .anyMatch(name -> !name.equals(LOCK) && !name.equals(NEW_FORMAT))) {
+      Optional<String> other =
+          files
+              .map(file -> file.getFileName().toString())
+              .filter(name -> !HARMLESS.contains(name))
+              .min(String::compareTo);
+      if (other.isPresent()) {
         throw new StoreException(
-            path + " contains other files and is not a Cutline store; choose an empty directory");
+            "%s contains %s and is not a Cutline store; choose an empty directory"
+                .formatted(path, other.get()));
       }
     } catch (UncheckedIOException e) {
       throw e.getCause();
@@ -194,7 +223,7 @@ final class StoreDirectory implements AutoCloseable {
    * directory would seem to belong to a different program.
    */
   private static void writeFormatFile(Path path) throws IOException {
-    Path draft = path.resolve(NEW_FORMAT);
+    Path draft = path.resolve(DRAFT);
     try (FileChannel out = FileChannel.open(draft, CREATE, WRITE, TRUNCATE_EXISTING)) {
       ByteBuffer line = ByteBuffer.wrap("cutline.store/%d\n".formatted(VERSION).getBytes(UTF_8));
       while (line.hasRemaining()) {

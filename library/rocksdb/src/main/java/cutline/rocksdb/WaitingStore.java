@@ -67,6 +67,12 @@ public final class WaitingStore implements Store {
   }
 
   @Override
+  public boolean forgetLocation() throws StoreException {
+    write(RocksDbStore::forgetLocation);
+    return true;
+  }
+
+  @Override
   public boolean hasAcceptedLoss() {
     return store.hasAcceptedLoss();
   }

@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import cutline.runtime.store.Batch;
 import cutline.runtime.store.Store.StoreException;
+import cutline.testing.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,8 +125,45 @@ class DirectoryTest {
     assertThat(Opening.error(directory))
         .isEqualTo(
             directory
-                + " contains other files and is not a Cutline store; choose an empty directory");
+                + " contains thesis.txt and is not a Cutline store; choose an empty directory");
     assertThat(directory.toFile().list()).containsExactly("thesis.txt");
+  }
+
+  @Test
+  void mayHaveTheLostAndFoundOfANewVolume() throws Exception {
+    Files.createDirectories(directory.resolve("lost+found"));
+    create();
+    create();
+  }
+
+  /** The child commits until the volume is full. */
+  @Test
+  @Tag("long")
+  void aVolumesRootKeepsItsModeAndGetsAPrivateDirectory() throws Exception {
+    Prerequisite.program("unshare", "util-linux");
+    Files.createDirectory(directory);
+    String mount = "mount -t tmpfs -o size=1m,mode=2775 none A";
+    assumeTrue(inNamespace(mount, List.of()).waitFor() == 0, "no file system can be mounted here");
+    Process shell =
+        inNamespace(
+            mount + "; \"$@\" >/dev/null; stat -c '%n %a' A A/*; ls A/*/CURRENT",
+            Child.command("until-full", directory, temp));
+    assertThat(new String(shell.getInputStream().readAllBytes(), UTF_8))
+        .matches("A 2775\nA/CUTLINE.store 2?700\nA/CUTLINE.store/CURRENT\n");
+  }
+
+  private Process inNamespace(String script, List<String> arguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of("unshare", "-rm", "sh", "-ec", script, "sh"));
+    command.addAll(arguments);
+    return new ProcessBuilder(command).directory(temp.toFile()).start();
+  }
+
+  @Test
+  void aCopyOfAVolumeOpensInAnOrdinaryDirectory() throws Exception {
+    try (RocksDbStore store = Opening.quietly(directory.resolve("CUTLINE.store"))) {
+      commit(store, "key");
+    }
+    assertThat(Opening.of(directory).contents()).containsOnlyKeys("key");
   }
 
   @Test

@@ -1,6 +1,8 @@
 package cutline.rocksdb;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import cutline.runtime.contract.Contents;
 import cutline.runtime.store.Batch;
@@ -13,9 +15,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LocationFingerprintTest {
+
+  /** What Kubernetes does to a volume with {@code fsGroup}. */
+  private static final String MOUNT = "chown -R $(id -u) A; chmod -R g+rwX A";
+
+  /** Puts the copy back in place, so that files keep their inode numbers and birth times. */
+  private static final String OVERWRITE =
+      "for f in A/*; do [ -e copy/${f#*/} ] || rm $f; done; cp -a copy/* A";
 
   @TempDir Path temp;
 
@@ -52,6 +62,12 @@ class LocationFingerprintTest {
   private void shell(String command) throws Exception {
     Process shell = new ProcessBuilder("sh", "-ec", command).directory(temp.toFile()).start();
     assertThat(shell.waitFor()).as(command).isZero();
+  }
+
+  private void assumeBirthTimes() throws Exception {
+    Process stat = new ProcessBuilder("stat", "-c", "%W", directory.toString()).start();
+    String birth = new String(stat.getInputStream().readAllBytes(), UTF_8);
+    assumeTrue(birth.matches("[1-9]\\d*\n"), "this isn't a Linux file system with birth times");
   }
 
   /** Does what a message tells the operator to do. */
@@ -95,22 +111,116 @@ class LocationFingerprintTest {
     assertThat(isAtRecordedLocation()).isTrue();
   }
 
-  /** The last command does what rsync does: it replaces only the files that have changed. */
+  @Test
+  void aClosedStoreSurvivesNewPermissions() throws Exception {
+    assumeBirthTimes();
+    recordLocation();
+    for (int mount = 0; mount < 2; mount++) {
+      shell(MOUNT);
+      assertThat(isAtRecordedLocation()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "chmod 755 A, true", "chmod -R g+rwX A, false"})
+  void aCrashedStoreHasMovedOnlyIfItsFilesWereTouched(String command, boolean isInPlace)
+      throws Exception {
+    try (RocksDbStore store = open()) {
+      store.recordLocation();
+      shell("cp -a A crashed");
+    }
+    shell("for f in crashed/*.log crashed/CUTLINE.end; do cat $f >A/${f#*/}; done; " + command);
+    assertThat(isAtRecordedLocation()).isEqualTo(isInPlace);
+  }
+
+  /**
+   * The last three commands do what rsync can do: they skip the format file, and leave the end mark
+   * with a new inode number, or with its old one. The copy is from the store's last run, so it
+   * differs as little as possible.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
         "rm -r A; cp -a copy A",
         "cp -a copy/* A",
+        "cp -a copy/* A; " + MOUNT,
         "tar -cf - -C copy . | tar -xf - -C A",
-        "mv copy/*.log copy/CUTLINE.end A"
+        "mv copy/*.log copy/CUTLINE.end A",
+        "touch -t 202001010000 copy/CUTLINE.end; cp -p copy/*.log copy/CUTLINE.end A",
+        "rm A/CUTLINE.end; cp copy/CUTLINE.end copy/*.log A"
       })
   void aCopyHasMoved(String command) throws Exception {
-    recordLocation();
-    shell("cp -a A copy; " + command);
+    try (RocksDbStore store = open()) {
+      store.recordLocation();
+      shell("cp -a A copy");
+      new History("lost").commit(store, 1_000);
+    }
+    shell(command);
     assertThat(isAtRecordedLocation()).isFalse();
     assertThat(isAtRecordedLocation()).isFalse();
     recordLocation();
     assertThat(isAtRecordedLocation()).isTrue();
+  }
+
+  @Test
+  void aCopyOfAClosedStoreHasMovedEvenIfItOverwritesTheOriginal() throws Exception {
+    recordLocation();
+    shell("cp -a A copy");
+    assertThat(isAtRecordedLocation()).isTrue();
+    shell(OVERWRITE);
+    assertThat(isAtRecordedLocation()).isFalse();
+  }
+
+  @Test
+  void theFingerprintOfTheFirstReleaseStillCounts() throws Exception {
+    String recorded =
+        Files.getAttribute(directory.resolve("CUTLINE"), "unix:ctime")
+            + " "
+            + Files.getAttribute(directory.resolve("CUTLINE.end"), "unix:ino");
+    LocationFingerprint location = new LocationFingerprint(directory);
+    assertThat(location.isAtRecordedLocation(recorded.getBytes(UTF_8), true, reports::add))
+        .isTrue();
+  }
+
+  @Test
+  void aForgottenLocationStaysForgotten() throws Exception {
+    recordLocation();
+    try (RocksDbStore store = open()) {
+      assertThat(store.forgetLocation()).isTrue();
+    }
+    assertThat(isAtRecordedLocation()).isFalse();
+  }
+
+  @Test
+  void anOperatorsDecisionSurvivesANewMount() throws Exception {
+    assumeBirthTimes();
+    trust();
+    shell(MOUNT);
+    try (RocksDbStore store = open()) {
+      assertThat(store.isAtRecordedLocation()).isTrue();
+      follow(store.howToAcceptLoss());
+    }
+    shell(MOUNT);
+    try (RocksDbStore store = open()) {
+      assertThat(store.hasAcceptedLoss()).isTrue();
+    }
+  }
+
+  @Test
+  void trustDoesNotComeBackWithABackup() throws Exception {
+    trust();
+    shell("cp -a A copy");
+    assertThat(isAtRecordedLocation()).isTrue();
+    shell(OVERWRITE);
+    assertThat(isAtRecordedLocation()).isFalse();
+  }
+
+  @Test
+  void trustDoesNotCoverACopyThatIsPutBackLater() throws Exception {
+    shell("cp -a A copy");
+    trust();
+    shell("mv A/TRUST-* copy; " + OVERWRITE);
+    assertThat(isAtRecordedLocation()).isFalse();
   }
 
   @Test
@@ -147,6 +257,8 @@ class LocationFingerprintTest {
         String log = image.names(".log").getLast();
         variables = "log=A/%s before=%d; ".formatted(log, image.get(log).length);
         new History("lost").commit(store, 1_000);
+        // Cut off what closing writes, so that the damage hits the commit.
+        variables += "truncate -s %d $log; ".formatted(Files.size(directory.resolve(log)));
         follow(store.howToTrust());
       }
       shell(variables + damage);

@@ -45,8 +45,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Invariant:</b> a process confirms nothing until every peer has verified its store. There is
  * one exception, because otherwise one dead process would stop every process that restarts: a store
  * that is still at its {@linkplain Store#isAtRecordedLocation recorded location} may skip a peer
- * that it can't reach. We call any other store <i>moved</i>, also a new one. A moved store must
- * also connect to every peer, so that they remember it instead of the store that it replaces.
+ * that it can't reach. We call any other store <i>moved</i>, also a new one, or one that gets peers
+ * after it has only {@linkplain #forgetLocationIfAlone run alone}. A moved store must also connect
+ * to every peer, so that they remember it instead of the store that it replaces.
  *
  * <p>{@link #decide} computes the {@link Status} from the probes' results. A process starts in
  * {@code PROBING}, and may pass through several rows at once:
@@ -252,6 +253,19 @@ public final class StartupCheck {
     }
   }
 
+  /**
+   * Makes a store count as moved if it has met no peer, and gets new ones. A process without peers
+   * passes the check at once, so its recorded location proves nothing: a lost store that was once
+   * started alone could skip the peers that know better. Call this before the new peers are
+   * committed, or a crash would leave a store that has both them and its location.
+   */
+  public void forgetLocationIfAlone(Store store, Membership membership, PeerSet peers)
+      throws Store.StoreException {
+    if (!isMoved && !membership.justAdded().isEmpty() && hasMetNoPeer(peers)) {
+      isMoved = store.forgetLocation();
+    }
+  }
+
   // What the peers say, in answer to a probe or in a handshake.
 
   /**
@@ -302,7 +316,7 @@ public final class StartupCheck {
     if (!wasStale || !lastWayOut.equals(wayOut(peers))) {
       lastWayOut = wayOut(peers);
       context.warn(
-          wasStoreEmpty(peers)
+          hasMetNoPeer(peers)
               ? new Warning(
                   Warning.Kind.LOST_STATE,
                   "%s was started with an empty store, but %s knows it from before. %s"
@@ -626,8 +640,10 @@ public final class StartupCheck {
       return sentence + ". All nodes need the same peers: restart those that lack a name";
     } else if (peers.list().stream()
         .anyMatch(peer -> peer.incarnation() == null && !peer.isJoining())) {
-      return sentence
-          + ". Its store is new, so it must meet every peer once: start them. If it has run before, check the store's location";
+      return sentence + ". Its store is new, so it must meet every peer once: start them";
+    } else if (hasMetNoPeer(peers)) {
+      return "%s. Its store has only run alone, so it needs every peer's answer: start them, or take them out again. If this is the newest store: %s, and restart"
+          .formatted(sentence, context.store().howToTrust());
     }
     return "%s. Its store is new, moved or repaired, so it must meet every peer once: start them. If one is gone for good, and this is the newest store: %s, and restart"
         .formatted(sentence, context.store().howToTrust());
@@ -644,7 +660,7 @@ public final class StartupCheck {
    * loss wouldn't help: the peer would report it again.
    */
   private String wayOut(PeerSet peers) {
-    if (wasStoreEmpty(peers) || context.store().howToAcceptLoss().isEmpty()) {
+    if (hasMetNoPeer(peers) || context.store().howToAcceptLoss().isEmpty()) {
       return "Start it with its earlier store. If that is lost, start anew from a saved snapshot";
     }
     boolean lacksOnlyIncarnations =
@@ -662,7 +678,7 @@ public final class StartupCheck {
    * Returns whether this store has never been connected to a peer. That stays true if an empty
    * store is refused and restarted, so the operator gets the same advice each time.
    */
-  private static boolean wasStoreEmpty(PeerSet peers) {
+  private static boolean hasMetNoPeer(PeerSet peers) {
     return peers.list().stream().allMatch(peer -> peer.incarnation() == null);
   }
 }

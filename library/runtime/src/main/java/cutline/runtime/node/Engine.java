@@ -113,6 +113,7 @@ public final class Engine<S, M> {
       // loaded, so that a start that fails doesn't fence a healthy owner. Converting old keyed
       // state comes last, because the version that wrote it can't read the result.
       store.checkOwner();
+      startup.forgetLocationIfAlone(store, local.membership(), epoch.peers());
       keyed.convertRows();
     }
   }

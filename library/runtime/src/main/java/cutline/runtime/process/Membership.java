@@ -97,7 +97,9 @@ public final class Membership {
     if (!peer.getOutdatedReason().isEmpty()) {
       throw missing(name, "knows that this store isn't the newest");
     } else if (!isCorrection
-        && (!added.contains(name) || IncarnationHistory.mayHaveMet(store, name))) {
+        && (!added.contains(name)
+            || peer.getIncarnation() > 0
+            || IncarnationHistory.mayHaveMet(store, name))) {
       throw missing(name, "is part of the system");
     } else if (peer.getMessagesSent() > 0) {
       throw missing(name, "has messages waiting for it here");
@@ -142,7 +144,7 @@ public final class Membership {
   }
 
   /** Returns the processes that the store didn't know before this start. */
-  List<String> justAdded() {
+  public List<String> justAdded() {
     return justAdded;
   }
 

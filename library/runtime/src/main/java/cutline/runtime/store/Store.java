@@ -43,6 +43,14 @@ public interface Store extends AutoCloseable {
   default void recordLocation() throws StoreException {}
 
   /**
+   * Durably undoes {@link #recordLocation}, and returns whether the store now counts as moved. One
+   * that promises no durability doesn't.
+   */
+  default boolean forgetLocation() throws StoreException {
+    return false;
+  }
+
+  /**
    * Returns what an operator must do so that a moved store counts as {@linkplain
    * #isAtRecordedLocation not moved} at its next start. The result is an instruction, such as
    * "create the file ...".

@@ -87,6 +87,12 @@ public final class FragileStore implements Store {
     isAtRecordedLocation = true;
   }
 
+  @Override
+  public boolean forgetLocation() {
+    isAtRecordedLocation = false;
+    return true;
+  }
+
   /** Returns a copy for one start, at which an operator accepts that it lacks commits. */
   FragileStore withAcceptedLoss() {
     FragileStore copy = moved();

@@ -4,6 +4,7 @@ import static cutline.runtime.node.Rollout.OLD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.SnapshotId;
+import cutline.runtime.process.status.Status.State;
 import cutline.runtime.store.Store;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,54 @@ class GrowthMistakesTest {
     assertThat(system.roll("E", NEW).isUp("D")).isFalse();
     assertThat(system.told.warnings)
         .anyMatch(line -> line.startsWith("D was started from an old copy"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWrongStoreThatHasRunAloneSkipsNoPeer(boolean isCopy) {
+    FragileStore copy = system.roll("B", "B").store("B").moved();
+    system.roll("BE", "BE").pay("B", "E").run(1).stop("BE");
+    system.stores.put("B", isCopy ? copy : new FragileStore().moved());
+    assertThat(system.roll("B", "B").isUp("B")).isTrue();
+    for (int start = 0; start < 3; start++) {
+      assertThat(system.roll("B", "BE").isUp("B")).isFalse();
+    }
+    assertThat(system.roll("E", "BE").isUp("B")).isFalse();
+    assertThat(system.access("B").startupState()).isEqualTo(State.STALE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"started", "taken out", "trusted"})
+  void aSingleNodeThatGrowsWaitsForItsFirstPeer(String wayOut) {
+    assertThat(system.roll("B", "B").roll("B", "BE").run(10).isUp("B")).isFalse();
+    assertThat(system.told.warnings.getLast())
+        .startsWith("B is waiting for E (can't be reached). Its store has only run alone")
+        .endsWith("say so, and restart");
+    switch (wayOut) {
+      case "started" -> system.roll("E", "BE").stop("E");
+      case "taken out" -> system.roll("B", "B");
+      default -> system.stop("B").store("B").recordLocation();
+    }
+    for (int start = 0; start < 2; start++) {
+      assertThat(system.roll("B", wayOut.equals("taken out") ? "B" : "BE").isUp("B")).isTrue();
+    }
+  }
+
+  @Test
+  void afterAnAcceptedLossOnlyANameThatHasNeverConnectedCanBeTakenOut() {
+    system.found().roll("EBDF", NEW).roll("B", NEW + "X");
+    system.stop("B").stores.put("B", system.store("B").withAcceptedLoss());
+    assertThat(system.roll("B", NEW + "X").isUp("B")).isFalse();
+    system.move("B");
+    assertThat(system.tryStart("B", OLD)).startsWith("E is missing from the peers");
+    system.roll("B", NEW).finish(NEW);
+  }
+
+  @Test
+  void anAcceptedLossCoversAJoiningNodeThatOnlyALostStartHasMet() {
+    FragileStore copy = system.found().roll(OLD, NEW).store("B").copy();
+    system.roll("BE", NEW).stop("B").stores.put("B", copy.withAcceptedLoss());
+    assertThat(system.roll("B", NEW).run(6).connected("B")).isEqualTo("DEF");
   }
 
   @Test

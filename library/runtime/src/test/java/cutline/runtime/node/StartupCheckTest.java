@@ -175,10 +175,13 @@ class StartupCheckTest {
   }
 
   @Test
-  void nobodyIsAdvisedToTrustAnEmptyStore() {
+  void aFirstStartAsksOnlyForItsPeers() {
     start(new FragileStore().moved());
     b.after(Duration.ofSeconds(10));
-    assertThat(b.told.warnings).singleElement().asString().endsWith("check the store's location");
+    assertThat(b.told.warnings)
+        .singleElement()
+        .asString()
+        .endsWith("Its store is new, so it must meet every peer once: start them");
   }
 
   @Test
