@@ -3,8 +3,10 @@ package cutline.simulation;
 import static cutline.runtime.time.Deadlines.NEVER;
 
 import com.google.protobuf.ByteString;
+import cutline.core.ChannelOrder;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
+import cutline.core.Topology;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.ChannelLimits;
 import cutline.runtime.EngineRefusedException;
@@ -140,7 +142,15 @@ final class SimulatedProcess implements BugInjector.Site {
     }
   }
 
-  private void start() {
+  /**
+   * Starts this process as a node of the library, with these processes as its system. Unlike a
+   * bank's member, a node may get more peers at its next start.
+   */
+  void startAsNode(List<String> names) {
+    start(Topology.complete(names, ChannelOrder.FIFO), true);
+  }
+
+  private void start(Topology topology, boolean isLibrary) {
     incarnation++;
     store.open(world.injector.keepsTornWrites());
     TracedBranch started = new TracedBranch(process, world.bank, oracle);
@@ -148,14 +158,14 @@ final class SimulatedProcess implements BugInjector.Site {
         new NodeConfig(
             SYSTEM,
             name,
-            world.plan.topology(),
+            topology,
             () -> world.injector.nonce(this, random.nextLong()),
             Limits.DEFAULT,
             () -> world.network.moneyDelay(process),
             () -> largestDelay,
             world.plan.limits(name),
             world.plan.snapshotLimits(name),
-            false,
+            isLibrary,
             NodeConfig.Probes.PEERS);
     try {
       engine =
@@ -201,7 +211,7 @@ final class SimulatedProcess implements BugInjector.Site {
 
   void startUnlessUp() {
     if (!isUp()) {
-      start();
+      start(world.plan.topology(), false);
     }
   }
 

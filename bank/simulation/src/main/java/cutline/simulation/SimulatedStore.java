@@ -59,6 +59,12 @@ final class SimulatedStore implements Store {
     isAtRecordedLocation = true;
   }
 
+  @Override
+  public boolean forgetLocation() {
+    isAtRecordedLocation = false;
+    return true;
+  }
+
   /** Kills the process during a commit, after {@code skipped} more successful commits. */
   void trap(Operation.CrashPoint where, int skipped) {
     trap = where;

@@ -42,16 +42,16 @@ final class WrongStoreFault {
     }
     if (!plan.keepsOriginal()) {
       act(original::stop);
-      world.processes.set(wrong.process(), wrong);
     }
-    for (int start = 1; start <= STARTS; start++) {
-      act(wrong::startUnlessUp);
-      if (confirms(wrong)) {
-        throw Law.STORE_CURRENT.broken(
-            "%s has confirmed a request on %s, at start number %d",
-            wrong.name(), plan.isEmpty() ? "an empty store" : "an old copy", start);
-      }
-      act(wrong::stop);
+    requireRefused(wrong, wrong::startUnlessUp, plan.isEmpty() ? "an empty store" : "an old copy");
+    if (plan.isEmpty()) { // A copy knows its peers, so it doesn't start without them.
+      SimulatedProcess alone = original.withEmptyStore();
+      act(() -> alone.startAsNode(List.of(alone.name())));
+      act(alone::stop);
+      requireRefused(
+          alone,
+          () -> alone.startAsNode(world.plan.topology().names()),
+          "an empty store that has run alone");
     }
 
     world.processes.set(original.process(), original);
@@ -65,6 +65,20 @@ final class WrongStoreFault {
       }
     }
     world.oracle.atRest();
+  }
+
+  private void requireRefused(SimulatedProcess wrong, Runnable startIt, String store) {
+    if (!plan.keepsOriginal()) {
+      world.processes.set(wrong.process(), wrong);
+    }
+    for (int start = 1; start <= STARTS; start++) {
+      act(startIt);
+      if (confirms(wrong)) {
+        throw Law.STORE_CURRENT.broken(
+            "%s has confirmed a request on %s, at start number %d", wrong.name(), store, start);
+      }
+      act(wrong::stop);
+    }
   }
 
   private boolean confirms(SimulatedProcess process) {

@@ -119,6 +119,9 @@ class PlantedBugsTest {
     String confirmed = "[A-E] has confirmed a request on an ";
     SENTENCES.put(Bug.MOVED_STORE_SKIPS_PEERS, confirmed + ".*, at start number 1");
     SENTENCES.put(Bug.START_NOT_CHECKED, confirmed + ".*, at start number [23]");
+    SENTENCES.put(
+        Bug.ALONE_COUNTS_AS_VERIFIED,
+        confirmed + "empty store that has run alone, at start number 1");
   }
 
   /**

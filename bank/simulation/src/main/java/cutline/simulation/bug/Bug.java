@@ -52,7 +52,9 @@ public enum Bug {
   /** A new or copied store skips the peers that it can't reach, as if it hadn't moved. */
   MOVED_STORE_SKIPS_PEERS,
   /** Nobody checks which start a peer remembers, so only messages can show an old copy. */
-  START_NOT_CHECKED;
+  START_NOT_CHECKED,
+  /** A store that has run without peers counts as verified, so it later skips them. */
+  ALONE_COUNTS_AS_VERIFIED;
 
   public static Bug parse(String name) {
     return EnumNames.find(Bug.class, "a bug", name);

@@ -34,6 +34,11 @@ class ForwardingStore implements Store {
   }
 
   @Override
+  public boolean forgetLocation() throws StoreException {
+    return real.forgetLocation();
+  }
+
+  @Override
   public void close() {
     real.close();
   }

@@ -110,6 +110,13 @@ final class PlantedBug implements BugInjector {
               return true;
             }
           };
+      case ALONE_COUNTS_AS_VERIFIED ->
+          new ForwardingStore(real) {
+            @Override
+            public boolean forgetLocation() {
+              return false;
+            }
+          };
       case ID_REUSED ->
           new ForwardingStore(real) {
             @Override
