@@ -288,7 +288,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * doesn't count as down. If the database stops answering, the node notices within 13 seconds.
    *
    * <p>Use this as a readiness check, not for liveness: restarting the process doesn't end an
-   * outage of its database.
+   * outage of its database. Don't wait for it before you start the next node of a new system,
+   * because new nodes wait for each other.
    */
   public boolean isUp() {
     return engine.admission().ifStopped() == null
