@@ -72,7 +72,8 @@ final class StatusText {
   private static String state(Status reply, Colors colors) {
     String state = BankStatus.state(reply);
     return switch (reply.getCheck()) {
-      case PASSED -> state.equals("started") ? colors.good(state) : colors.notable(state);
+      case PASSED, UNREPORTED ->
+          state.equals("started") ? colors.good(state) : colors.notable(state);
       case STALE -> colors.bad("stale");
       case WAITING, UNRECOGNIZED -> colors.notable("waiting for peers");
     };

@@ -125,10 +125,10 @@ class StatusTextTest {
         .isEqualTo(
             """
             {"schema":"cutline.status/2","bank":"aade64b1881ed4f364a2075f52bbedd4","total":4000,"transport":"tcp","members":[\
-            {"name":"A","host":"127.0.0.1","port":9091,"state":"started","balance":808,"sent":1234,"received":1199,"blocked":0,"connected":2,"peers":3,"openSnapshots":[],"reason":null,"check":"passed"},\
-            {"name":"B","host":"127.0.0.1","port":9092,"state":"paused","balance":962,"sent":96,"received":120,"blocked":0,"connected":2,"peers":3,"openSnapshots":["A.1.7","B.1.2"],"reason":null,"check":"passed"},\
+            {"name":"A","host":"127.0.0.1","port":9091,"state":"started","balance":808,"sent":1234,"received":1199,"blocked":0,"connected":2,"peers":3,"openSnapshots":[],"reason":null,"check":null},\
+            {"name":"B","host":"127.0.0.1","port":9092,"state":"paused","balance":962,"sent":96,"received":120,"blocked":0,"connected":2,"peers":3,"openSnapshots":["A.1.7","B.1.2"],"reason":null,"check":null},\
             {"name":"C","host":"127.0.0.1","port":9093,"state":"unreachable","balance":null,"sent":null,"received":null,"blocked":null,"connected":null,"peers":null,"openSnapshots":null,"reason":"nothing is listening at 127.0.0.1:9093","check":null},\
-            {"name":"D","host":"127.0.0.1","port":9094,"state":"waiting","balance":1000,"sent":0,"received":0,"blocked":0,"connected":2,"peers":3,"openSnapshots":[],"reason":null,"check":"passed"}]}\
+            {"name":"D","host":"127.0.0.1","port":9094,"state":"waiting","balance":1000,"sent":0,"received":0,"blocked":0,"connected":2,"peers":3,"openSnapshots":[],"reason":null,"check":null}]}\
             """);
   }
 }

@@ -2,6 +2,7 @@ package cutline.postgres;
 
 import static cutline.postgres.Database.ANSWER_TIMEOUT;
 
+import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.Optional;
 
@@ -21,7 +22,10 @@ final class Poolers {
     Session run() throws SQLException;
   }
 
-  /** The first key of the probe's lock: "cutl" in ASCII. The second is the server's process. */
+  /**
+   * The first key of the probe's lock: "cutl" in ASCII. The second is random, so that two probes
+   * don't release each other's locks.
+   */
   private static final int KEY = 0x6375746c;
 
   /** Returns the server's process, and whether a store has configured its session. */
@@ -31,7 +35,8 @@ final class Poolers {
   /** Ends a query, which then has a row if this session has the probe's lock. */
   private static final String OWN_LOCK =
       " FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2 AND pid = pg_backend_pid() AND classid = "
-          + KEY;
+          + KEY
+          + " AND objid = ?::int";
 
   private Poolers() {}
 
@@ -49,13 +54,14 @@ final class Poolers {
     if (first.askDriver("getBackendPID").equals(Optional.of(pid))) {
       return first;
     }
-    Sql lock = Sql.of("SELECT pg_advisory_lock(?, ?) WHERE pg_backend_pid() = ?", KEY, pid, pid);
+    int probe = new SecureRandom().nextInt(Integer.MAX_VALUE);
+    Sql lock = Sql.of("SELECT pg_advisory_lock(?, ?) WHERE pg_backend_pid() = ?", KEY, probe, pid);
     first.execute(lock, ANSWER_TIMEOUT);
-    if (first.execute(Sql.of("SELECT 1" + OWN_LOCK), ANSWER_TIMEOUT).isEmpty()) {
+    if (first.execute(Sql.of("SELECT 1" + OWN_LOCK, probe), ANSWER_TIMEOUT).isEmpty()) {
       throw shared();
     }
     Session second = reconnect.run();
-    if (!isReleased(second, pid)) {
+    if (!isReleased(second, probe)) {
       throw shared();
     }
     return second;
@@ -66,11 +72,11 @@ final class Poolers {
    * with the lock still in it, we remove the lock. If the lock is in another session, we wait,
    * because a session pooler needs a moment to reset that.
    */
-  private static boolean isReleased(Session session, Object pid) throws SQLException {
+  private static boolean isReleased(Session session, int probe) throws SQLException {
     Sql check =
-        Sql.of("SELECT pg_advisory_unlock(?, pid)" + OWN_LOCK, KEY)
+        Sql.of("SELECT pg_advisory_unlock(?, ?)" + OWN_LOCK, KEY, probe, probe)
             .then(Sql.of("SELECT set_config('lock_timeout', '5s', true)"))
-            .then(Sql.of("SELECT pg_advisory_xact_lock(?, ?)", KEY, pid));
+            .then(Sql.of("SELECT pg_advisory_xact_lock(?, ?)", KEY, probe));
     try {
       return session.execute(check, ANSWER_TIMEOUT).isEmpty();
     } catch (SQLException e) {

@@ -17,16 +17,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells whether a store has moved. A copy of a directory may lack the latest commits, and nothing
  * in the data shows that. So the store records properties of its files that copying doesn't
- * preserve, and compares them with the actual ones whenever it is opened. Either of two is enough:
+ * preserve, and compares them with the actual ones whenever it is opened. It records one of two:
  *
  * <ul>
  *   <li>The <i>stamp</i>, which is recorded when the store is closed: the content and the birth
  *       time of {@code CURRENT}. RocksDB replaces that file at each start, so an earlier copy has
  *       another content, and can't bring back the old birth time. The stamp survives {@code chmod}
  *       and {@code chown}.
- *   <li>The <i>fingerprint</i>, which is all that is recorded after a crash. A copy may then be
- *       from the same run, and {@code cp} overwrites files without changing their birth times. Only
- *       their change times show that, so the fingerprint can't survive {@code chmod}.
+ *   <li>The <i>fingerprint</i>, which is recorded while the store is open, and so counts after a
+ *       crash. A copy may then be from the same run, and {@code cp} overwrites files without
+ *       changing their birth times. Only their change times show that, so the fingerprint can't
+ *       survive {@code chmod}.
  * </ul>
  *
  * <p>An operator can overrule a refusal by creating the file {@code TRUST-<code>} or {@code
@@ -47,7 +48,7 @@ final class LocationFingerprint {
   private final boolean hasBirthTimes;
   private final String fingerprint;
 
-  /** The lines of a record that show that the store hasn't moved. */
+  /** The records that show that the store hasn't moved. */
   private final List<String> proofs;
 
   private final Path trustFile;
@@ -140,7 +141,7 @@ final class LocationFingerprint {
 
   /** Returns the record of a verified store that will commit nothing more until its next start. */
   byte[] lastRecord() {
-    return (fingerprint + "\n" + stamp()).getBytes(UTF_8);
+    return stamp().getBytes(UTF_8);
   }
 
   /**
@@ -160,7 +161,7 @@ final class LocationFingerprint {
     }
     return recorded == null
         ? hasData
-        : new String(recorded, UTF_8).lines().anyMatch(proofs::contains);
+        : recorded.length > 0 && proofs.contains(new String(recorded, UTF_8));
   }
 
   boolean isLossAccepted() {

@@ -101,8 +101,8 @@ public final class RocksDbStore implements Store {
       StoreDirectory claimed = StoreDirectory.claim(directory, report);
       @Nullable RocksDbStore store = null;
       try {
-        store = recover(claimed, new LocationFingerprint(claimed.path()), report, changes);
-        store.checkLocation(report);
+        store = recover(claimed, new LocationFingerprint(claimed.path()), report, changes, true);
+        store.location.deleteOperatorFiles();
         return store;
       } catch (Throwable e) {
         if (store != null) {
@@ -120,7 +120,8 @@ public final class RocksDbStore implements Store {
       StoreDirectory directory,
       LocationFingerprint location,
       Consumer<String> report,
-      Consumer<Options> changes)
+      Consumer<Options> changes,
+      boolean isStart)
       throws IOException, RocksDBException, StoreException {
     Integrity.check(directory, location, report);
     RocksDbSettings settings = new RocksDbSettings();
@@ -131,6 +132,9 @@ public final class RocksDbStore implements Store {
       // Check every block now, so that any damage is found before the store is used.
       database.verifyChecksum();
       RocksDbStore store = new RocksDbStore(directory, location, settings, database);
+      if (isStart) {
+        store.checkLocation(report); // First, because a write erases the evidence in the end mark.
+      }
       store.beginLog();
       return store;
     } catch (Throwable e) {
@@ -158,8 +162,7 @@ public final class RocksDbStore implements Store {
    * Finds out whether the store has moved, and records the answer, including any decision by an
    * operator.
    */
-  private void checkLocation(Consumer<String> report)
-      throws IOException, RocksDBException, StoreException {
+  private void checkLocation(Consumer<String> report) throws RocksDBException, StoreException {
     byte[] recorded = database.get(LOCATION_KEY);
     isAtRecordedLocation =
         location.isAtRecordedLocation(recorded, database.getLatestSequenceNumber() > 0, report);
@@ -167,7 +170,6 @@ public final class RocksDbStore implements Store {
       write(writes -> writes.put(LOCATION_KEY, location.record(isAtRecordedLocation)));
     }
     hasAcceptedLoss = location.isLossAccepted();
-    location.deleteOperatorFiles();
   }
 
   @Override
@@ -179,6 +181,11 @@ public final class RocksDbStore implements Store {
   public synchronized void recordLocation() throws StoreException {
     requireUsable();
     write(writes -> writes.put(LOCATION_KEY, location.record(true)));
+    try {
+      location.deleteOperatorFiles(); // An unused one would count in a copy that is put back later.
+    } catch (IOException e) {
+      throw DiskErrors.with("cannot write to the store in " + directory, e);
+    }
   }
 
   @Override
@@ -266,7 +273,7 @@ public final class RocksDbStore implements Store {
   synchronized RocksDbStore reopen(Consumer<String> report) throws StoreException {
     closeDatabase();
     try {
-      RocksDbStore next = recover(directory, location, report, unused -> {});
+      RocksDbStore next = recover(directory, location, report, unused -> {}, false);
       next.isAtRecordedLocation = isAtRecordedLocation;
       next.hasAcceptedLoss = hasAcceptedLoss;
       return next;

@@ -16,6 +16,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -131,14 +132,18 @@ final class StoreDirectory implements AutoCloseable {
    * process.
    */
   private static void restrictToOwner(Path path, boolean isNew, Consumer<String> report)
-      throws IOException {
+      throws IOException, StoreException {
     if (!PrivateFiles.isExposed(path)) {
       return;
     }
     if (isVolumeRoot(path)) {
-      report.accept(
-          "other users may have access to %s, which is a volume's root; stop this process, and move the store's files into %s"
-              .formatted(path, path.resolve(INNER)));
+      String advice =
+          "other users may have access to %s, which is a volume's root; while no process uses it, move the store's files into %s"
+              .formatted(path, path.resolve(INNER));
+      if (Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_EXECUTE)) {
+        throw new StoreException(advice);
+      }
+      report.accept(advice); // Only the group has access, which Kubernetes' fsGroup asks for.
       return;
     }
     if (!PrivateFiles.tryRestrict(path)) {

@@ -162,12 +162,18 @@ class LocationFingerprintTest {
     assertThat(isAtRecordedLocation()).isTrue();
   }
 
-  @Test
-  void aCopyOfAClosedStoreHasMovedEvenIfItOverwritesTheOriginal() throws Exception {
+  /** The second command does what {@code rsync -r --inplace --delete} does. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        OVERWRITE,
+        "for f in A/*; do [ -e copy/${f#*/} ] || rm $f; done; rm copy/CUTLINE; cp copy/* A"
+      })
+  void aCopyOfAClosedStoreHasMovedEvenIfItOverwritesTheOriginal(String command) throws Exception {
     recordLocation();
     shell("cp -a A copy");
     assertThat(isAtRecordedLocation()).isTrue();
-    shell(OVERWRITE);
+    shell(command);
     assertThat(isAtRecordedLocation()).isFalse();
   }
 

@@ -46,11 +46,12 @@ public record StatusJson(
           get(reply, Status::getPeersCount),
           get(reply, known -> known.getOpenList().stream().map(OpenSnapshot::getSnapshot).toList()),
           status.reasons().get(member.name()),
-          get(reply, MemberStatus::check));
+          reply == null ? null : check(reply));
     }
 
-    private static String check(Status reply) {
+    private static @Nullable String check(Status reply) {
       return switch (reply.getCheck()) {
+        case UNREPORTED -> null;
         case PASSED -> "passed";
         case STALE -> "stale";
         case WAITING, UNRECOGNIZED -> "waiting";
