@@ -30,6 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Plants each kind of fault at each place where the node B runs the user's code. */
@@ -391,6 +392,37 @@ class UserCodeTest {
 
     assertThat(b.blockedChannels().join()).hasSize(1);
     assertThat(program.hasFailed).isFalse();
+  }
+
+  /** The second message or timer is like the first, except that the bug is gone by then. */
+  @ParameterizedTest
+  @EnumSource(names = {"MESSAGE", "TIMER"})
+  void aRestoreBlocksOnlyWhatWasPoisonInItsSnapshot(Cause cause) throws Exception {
+    startB("handler");
+    Runnable provoke =
+        cause == Cause.MESSAGE
+            ? () -> send(BAD)
+            : () -> b.run((_, context) -> context.setTimer(BAD, context.now())).join();
+    provoke.run();
+    assertThat(goesDown()).isTrue();
+    startB("handler");
+    assertThat(goesDown()).isFalse();
+    String withPoison = b.checkpoint(TIMEOUT).join();
+    giveUp(cause);
+    fault = Fault.UNCHECKED;
+    provoke.run();
+    eventually(() -> program.hasFailed);
+    String withInnocent = b.checkpoint(TIMEOUT).join();
+    startB("nowhere");
+    awaitText(BAD);
+    b.awaitPeers(TIMEOUT).join();
+
+    b.restore(withInnocent).join();
+    awaitText(BAD);
+
+    b.restore(withPoison).join();
+    assertThat(b.blockedChannels().join().size() + b.blockedTimers().join().size()).isOne();
+    awaitText("");
   }
 
   @Test

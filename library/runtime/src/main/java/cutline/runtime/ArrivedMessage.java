@@ -48,13 +48,13 @@ public record ArrivedMessage<M>(
   }
 
   /**
-   * A restore gives messages new numbers, so this key depends only on the sender and the content.
+   * Returns the key for a snapshot's copy of the poison record. A restore gives messages new
+   * numbers, so this key names the sender and the content instead.
    */
-  @Override
-  public String contentKey() {
+  public String copyKey(SnapshotId snapshot) {
     CRC32C checksum = new CRC32C();
     checksum.update(bytes.asReadOnlyByteBuffer());
-    return StoreKey.POISON_CONTENT.key(key(checksum.getValue()));
+    return StoreKey.POISON_COPY.key(snapshot + " " + key(checksum.getValue()));
   }
 
   private String key(long number) {

@@ -17,9 +17,6 @@ public non-sealed interface Trigger extends Blame {
    */
   String poisonKey();
 
-  /** Returns the key for a copy of that record, by which a restore recognizes this trigger. */
-  String contentKey();
-
   @Override
   default List<String> poisonKeys() {
     return List.of(poisonKey());

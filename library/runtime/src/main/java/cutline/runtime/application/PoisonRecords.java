@@ -2,15 +2,19 @@ package cutline.runtime.application;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.Blame;
 import cutline.runtime.Trigger;
+import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.keyed.TimerQueue.Timer;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,16 +28,25 @@ import org.jspecify.annotations.Nullable;
  *       with many others. It runs again, but its transaction also encodes the state, and its step
  *       commits before the next message or timer. So if it fails again, it alone is to blame.
  * </ul>
+ *
+ * <p>A restore may bring a message or timer back, even after a user has given it up, and would
+ * repeat the failure. So its record has <i>copies</i>, which count only after a restore: a message
+ * has one for each snapshot that has recorded it, and a timer one for its due time.
  */
 final class PoisonRecords {
 
   private final BufferedStore store;
+
+  /** The snapshot that this epoch has started from, if any. */
+  private final @Nullable SnapshotId restored;
+
   private final Map<String, String> records = new TreeMap<>();
 
-  PoisonRecords(BufferedStore store) throws Store.StoreException {
+  PoisonRecords(BufferedStore store, @Nullable SnapshotId restored) throws Store.StoreException {
+    this.restored = restored;
     this.store = store;
     for (StoreKey kind :
-        List.of(StoreKey.POISON_MESSAGE, StoreKey.POISON_CONTENT, StoreKey.POISON_TIMER)) {
+        List.of(StoreKey.POISON_MESSAGE, StoreKey.POISON_COPY, StoreKey.POISON_TIMER)) {
       store.scan(kind.key(), (key, reason) -> records.put(key, new String(reason, UTF_8)));
     }
   }
@@ -44,10 +57,11 @@ final class PoisonRecords {
 
   /** Returns the keys of the timers that have a record. */
   List<String> timers() {
-    return records.keySet().stream()
-        .filter(key -> key.startsWith(StoreKey.POISON_TIMER.key()))
-        .map(StoreKey.POISON_TIMER::rest)
-        .toList();
+    return keys(StoreKey.POISON_TIMER.key()).stream().map(StoreKey.POISON_TIMER::rest).toList();
+  }
+
+  private List<String> keys(String prefix) {
+    return records.keySet().stream().filter(key -> key.startsWith(prefix)).toList();
   }
 
   /** Returns why a message or timer is poison, in a few words; {@code null} if it isn't. */
@@ -60,8 +74,8 @@ final class PoisonRecords {
   boolean hasRecord(Trigger trigger) {
     return find(trigger) != null
         || (!records.isEmpty()
-            && trigger instanceof Timer
-            && records.containsKey(trigger.contentKey()));
+            && trigger instanceof Timer timer
+            && records.containsKey(timer.copyKey()));
   }
 
   private @Nullable String find(Trigger trigger) {
@@ -69,45 +83,52 @@ final class PoisonRecords {
       return null;
     }
     String own = records.get(trigger.poisonKey());
-    return own == null && trigger instanceof ArrivedMessage<?> message && message.isRestored()
-        ? records.get(message.contentKey())
+    return own == null
+            && restored != null
+            && trigger instanceof ArrivedMessage<?> message
+            && message.isRestored()
+        ? records.get(message.copyKey(restored))
         : own;
   }
 
-  /**
-   * Copies the record of a blocked message or timer, if it has one. A restore may bring it back,
-   * even after a user has given it up, and would otherwise repeat the failure.
-   */
+  private List<String> copyKeys(Trigger trigger) {
+    if (!(trigger instanceof ArrivedMessage<?> message)) {
+      return List.of(((Timer) trigger).copyKey());
+    }
+    List<SnapshotId> snapshots = new ArrayList<>(message.inFlight());
+    if (restored != null && message.isRestored()) {
+      snapshots.add(restored);
+    }
+    return snapshots.stream().map(message::copyKey).toList();
+  }
+
+  /** Copies the record of a blocked message or timer, if it has one. */
   void keepThroughRestores(Trigger trigger) {
     String reason = find(trigger);
     if (reason != null) {
-      put(trigger.contentKey(), reason);
+      copyKeys(trigger).forEach(key -> put(key, reason));
     }
   }
 
   /** After a restore, gives each timer that has a copy its record again. */
-  void restoreTimers() {
-    String prefix = StoreKey.POISON_CONTENT.key(StoreKey.POISON_TIMER.key());
-    new TreeMap<>(records)
-        .forEach((key, reason) -> {
-          if (key.startsWith(prefix)) {
-            put(StoreKey.POISON_CONTENT.rest(key), reason);
-          }
-        });
+  void restoreTimers(KeyedState keyed) {
+    String prefix = StoreKey.POISON_COPY.key("timer ");
+    for (String key : keys(prefix)) {
+      Timer timer = keyed.timer(key.substring(key.indexOf(' ', prefix.length()) + 1));
+      if (timer != null && timer.copyKey().equals(key)) {
+        put(timer.poisonKey(), Objects.requireNonNull(records.get(key)));
+      }
+    }
   }
 
   /** Deletes the records of a message or timer that has run successfully. */
   void succeeded(Trigger trigger) {
     remove(trigger.poisonKey());
-    remove(trigger.contentKey());
+    copyKeys(trigger).forEach(this::remove);
   }
 
-  /** Deletes a dropped message's records, except the one that a restore may still need. */
-  void dropped(ArrivedMessage<?> message) {
-    remove(message.poisonKey());
-    if (!message.isRestored() && message.inFlight().isEmpty()) {
-      remove(message.contentKey());
-    }
+  void removeCopies(SnapshotId snapshot) {
+    keys(StoreKey.POISON_COPY.key(snapshot + " ")).forEach(this::remove);
   }
 
   void removeTimer(String key) {
@@ -120,7 +141,7 @@ final class PoisonRecords {
     }
   }
 
-  private void remove(String key) {
+  void remove(String key) {
     if (records.remove(key) != null) {
       store.delete(key);
     }

@@ -46,7 +46,7 @@ public final class TimerRunner<M> {
   private final TimerQueue queue;
   private final PoisonRecords poison;
 
-  /** The keys of the timers that were blocked at the last {@link #deleteOldRecords}. */
+  /** The keys of the timers that were blocked at the last {@link #updateRecords}. */
   private final Set<String> recorded = new TreeSet<>();
 
   private final Pause pause;
@@ -90,8 +90,9 @@ public final class TimerRunner<M> {
     }
   }
 
-  /** Deletes the poison records of the timers that have been retried or canceled. */
-  void deleteOldRecords() {
+  /** Updates the poison records of blocked timers that have been set again, retried or canceled. */
+  void updateRecords() {
+    queue.blocked().forEach(poison::keepThroughRestores);
     if (recorded.size() > queue.blocked().size()) {
       Set<String> blocked = blocked().keySet();
       recorded.stream().filter(key -> !blocked.contains(key)).forEach(poison::removeTimer);

@@ -34,13 +34,13 @@ public record Transactions<S, M>(
       Supplier<SnapshotMachine<?>> machine)
       throws Store.StoreException {
     var events = new CommittedEventReporter<>(context, local);
-    var poison = new PoisonRecords(context.store());
+    var poison = new PoisonRecords(context.store(), local.restored());
     var invoker =
         new ApplicationInvoker<>(context, userCode, poison, peers, machine, events, keyed);
     // This commits, so it comes after the invoker has read the state. A program that can't read the
     // state must leave the store as it was, and must not fence a process that can.
     if (keyed.finishRestore()) {
-      poison.restoreTimers();
+      poison.restoreTimers(keyed);
     }
     Pause pause = new Pause(context, peers);
     var undelivered = new UndeliveredMessages<>(context, userCode, poison, invoker, events, pause);
@@ -52,6 +52,6 @@ public record Transactions<S, M>(
   public void endStep(long now) {
     invoker.endStep();
     pause.beginIfTooSlow(now);
-    timers.deleteOldRecords();
+    timers.updateRecords();
   }
 }

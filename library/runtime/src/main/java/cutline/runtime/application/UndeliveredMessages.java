@@ -383,7 +383,7 @@ public final class UndeliveredMessages<M> {
   /** Deletes a message that is blocked. */
   public void drop(String id) {
     ArrivedMessage<M> first = first(senderOf(id));
-    poison.dropped(first);
+    poison.remove(first.poisonKey()); // A restore still needs the copies.
     removeFirst(first.from());
   }
 
@@ -427,6 +427,14 @@ public final class UndeliveredMessages<M> {
       save(each.position(), arrival);
       recorder.accept(id, arrival);
     }
+    if (!poison.isEmpty()) {
+      blocked.keySet().forEach(from -> poison.keepThroughRestores(first(from)));
+    }
+  }
+
+  /** Deletes what was kept here for a snapshot that can no longer be restored. */
+  public void forget(SnapshotId id) {
+    poison.removeCopies(id);
   }
 
   public void checkInvariants() {

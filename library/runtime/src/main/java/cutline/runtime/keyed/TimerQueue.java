@@ -37,9 +37,9 @@ public final class TimerQueue {
       return StoreKey.POISON_TIMER.key(key());
     }
 
-    @Override
-    public String contentKey() {
-      return StoreKey.POISON_CONTENT.key(poisonKey());
+    /** Returns the key for a copy of the poison record, which holds only for this due time. */
+    public String copyKey() {
+      return StoreKey.POISON_COPY.key("timer " + due + " " + key());
     }
 
     @Override

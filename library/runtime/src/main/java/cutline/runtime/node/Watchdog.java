@@ -239,7 +239,7 @@ public final class Watchdog implements AutoCloseable {
                   culprit,
                   cause,
                   activity.blame() instanceof Trigger
-                      ? "won't try that again by itself"
+                      ? "blocks it, until you retry it or give it up"
                       : "tries them one at a time"));
     } catch (Store.StoreException e) {
       log.log(Level.ERROR, "%s can't block %s: %s".formatted(name, culprit, e.getMessage()));

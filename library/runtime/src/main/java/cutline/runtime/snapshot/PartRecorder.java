@@ -36,6 +36,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ public final class PartRecorder<S, M> {
 
   private final NodeContext<S, M> context;
   private final UserCode<S, M> userCode;
+  private final Consumer<SnapshotId> onDrop;
   private final SnapshotLimits limits;
   private final BufferedStore store;
 
@@ -108,7 +110,12 @@ public final class PartRecorder<S, M> {
     }
   }
 
-  PartRecorder(NodeContext<S, M> context, UserCode<S, M> userCode, List<String> added) {
+  PartRecorder(
+      NodeContext<S, M> context,
+      UserCode<S, M> userCode,
+      List<String> added,
+      Consumer<SnapshotId> onDrop) {
+    this.onDrop = onDrop;
     this.userCode = userCode;
     this.added = added;
     this.context = context;
@@ -271,6 +278,7 @@ public final class PartRecorder<S, M> {
     release(parts.remove(id));
     unsaved.remove(id);
     store.deletePrefix(PartKey.prefix(id));
+    onDrop.accept(id);
   }
 
   void markComplete(SnapshotId id, int tag) {

@@ -115,7 +115,9 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             context.config().limits(),
             context.listener().effects(this),
             saved.load(local.lastSnapshot()));
-    this.recorder = new PartRecorder<>(context, userCode, local.membership().added());
+    this.recorder =
+        new PartRecorder<>(
+            context, userCode, local.membership().added(), transactions.undelivered()::forget);
     this.undelivered = transactions.undelivered();
     if (pending != null && !pending.coordinator().equals(context.name())) {
       pin(pending.snapshot());

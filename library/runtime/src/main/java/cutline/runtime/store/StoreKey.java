@@ -42,8 +42,11 @@ public enum StoreKey {
   /** The poison records of timers that have crashed or hung a process, by the timer's key. */
   POISON_TIMER("timer note ", OnRestore.KEEP),
 
-  /** Copies of the poison records, for when a restore brings a message or timer back. */
-  POISON_CONTENT("content note ", OnRestore.KEEP),
+  /**
+   * Copies of the poison records, for when a restore brings a timer or, by snapshot, a message
+   * back.
+   */
+  POISON_COPY("note copy ", OnRestore.KEEP),
 
   /**
    * What each peer has sent and received. A restore keeps only its incarnation, and its report of a
