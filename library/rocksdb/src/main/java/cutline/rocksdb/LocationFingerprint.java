@@ -186,6 +186,15 @@ final class LocationFingerprint {
   }
 
   /**
+   * Changes the stamp, and so voids the codes that this run has named. An operator may have created
+   * a file that is no longer needed. If a copy with that file were put back, it would be trusted.
+   */
+  void renewStamp() throws IOException {
+    StoreDirectory.replace(directory, CURRENT, Files.readString(directory.resolve(CURRENT)));
+    deleteOperatorFiles();
+  }
+
+  /**
    * Deletes all {@code TRUST} and {@code ACCEPT-LOSS} files. Call this only after the store has
    * recorded their effect, or a crash would lose the operator's decision.
    */

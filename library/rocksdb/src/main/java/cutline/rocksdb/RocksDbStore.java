@@ -182,8 +182,13 @@ public final class RocksDbStore implements Store {
     requireUsable();
     write(writes -> writes.put(LOCATION_KEY, location.record(true)));
     try {
-      location.deleteOperatorFiles(); // An unused one would count in a copy that is put back later.
-    } catch (IOException e) {
+      database.pauseBackgroundWork(); // Otherwise, RocksDB might replace CURRENT at the same time.
+      try {
+        location.renewStamp();
+      } finally {
+        database.continueBackgroundWork();
+      }
+    } catch (IOException | RocksDBException e) {
       throw DiskErrors.with("cannot write to the store in " + directory, e);
     }
   }

@@ -85,7 +85,8 @@ final class StoreDirectory implements AutoCloseable {
         boolean isNew = !Files.exists(path.resolve(FORMAT));
         restrictToOwner(path, isNew, report);
         if (isNew) {
-          writeFormatFile(path);
+          // This comes first. After an early kill, other files would seem to be another program's.
+          replace(path, FORMAT, "cutline.store/%d\n".formatted(VERSION));
         }
         return new StoreDirectory(path, claim, lock);
       } catch (Throwable e) {
@@ -224,20 +225,20 @@ final class StoreDirectory implements AutoCloseable {
   }
 
   /**
-   * Writes the format file before any other file. Otherwise, if this process were killed early, the
-   * directory would seem to belong to a different program.
+   * Writes a new file, and replaces any that has its name. It renames a draft, so that a crash
+   * can't leave half of the content.
    */
-  private static void writeFormatFile(Path path) throws IOException {
-    Path draft = path.resolve(DRAFT);
+  static void replace(Path directory, String name, String content) throws IOException {
+    Path draft = directory.resolve(DRAFT);
     try (FileChannel out = FileChannel.open(draft, CREATE, WRITE, TRUNCATE_EXISTING)) {
-      ByteBuffer line = ByteBuffer.wrap("cutline.store/%d\n".formatted(VERSION).getBytes(UTF_8));
+      ByteBuffer line = ByteBuffer.wrap(content.getBytes(UTF_8));
       while (line.hasRemaining()) {
         out.write(line);
       }
       out.force(true);
     }
-    Files.move(draft, path.resolve(FORMAT), StandardCopyOption.ATOMIC_MOVE);
-    Directories.sync(path);
+    Files.move(draft, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    Directories.sync(directory);
   }
 
   Path path() {

@@ -230,6 +230,17 @@ class LocationFingerprintTest {
   }
 
   @Test
+  void trustThatWasNotNeededDoesNotComeBackWithACopyOfTheSameRun() throws Exception {
+    try (RocksDbStore store = open()) {
+      follow(store.howToTrust());
+      shell("cp -a A copy");
+      store.recordLocation();
+    }
+    shell(OVERWRITE);
+    assertThat(isAtRecordedLocation()).isFalse();
+  }
+
+  @Test
   void anOperatorCanTrustAStore() throws Exception {
     Path file = trust();
     assertThat(isAtRecordedLocation()).isTrue();
