@@ -4,32 +4,42 @@ import cutline.api.internal.Shortcuts;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** The codec that {@link Codec#json} returns. */
 final class JsonCodec<S, M> implements Shortcuts.Rewriting<S, M> {
 
   private final Class<S> state;
   private final Class<M> message;
-  private final Map<Class<?>, JsonFormat> formats;
+  private final Map<Class<?>, JsonFormat> formats = new ConcurrentHashMap<>();
+  private final Function<Class<?>, JsonFormat> newFormat;
   private final boolean checksContent;
 
   JsonCodec(Class<S> state, Class<M> message) {
-    this(state, message, new ConcurrentHashMap<>(), true);
+    this(state, message, JsonFormat::new, true);
     format(state);
     format(message);
   }
 
   private JsonCodec(
-      Class<S> state, Class<M> message, Map<Class<?>, JsonFormat> formats, boolean checksContent) {
+      Class<S> state,
+      Class<M> message,
+      Function<Class<?>, JsonFormat> newFormat,
+      boolean checksContent) {
     this.state = state;
     this.message = message;
-    this.formats = formats;
+    this.newFormat = newFormat;
     this.checksContent = checksContent;
   }
 
   @Override
+  public Codec<S, M> forOneThread() {
+    return new JsonCodec<>(state, message, type -> new JsonFormat(format(type)), checksContent);
+  }
+
+  @Override
   public Codec<S, M> forOwnBytes() {
-    return new JsonCodec<>(state, message, formats, false);
+    return new JsonCodec<>(state, message, this::format, false);
   }
 
   @Override
@@ -73,6 +83,6 @@ final class JsonCodec<S, M> implements Shortcuts.Rewriting<S, M> {
 
   private JsonFormat format(Class<?> type) {
     JsonFormat format = formats.get(type); // Unlike computeIfAbsent, this never takes a lock.
-    return format == null ? formats.computeIfAbsent(type, JsonFormat::new) : format;
+    return format == null ? formats.computeIfAbsent(type, newFormat) : format;
   }
 }

@@ -24,7 +24,6 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.util.JsonParserDelegate;
-import tools.jackson.core.util.JsonRecyclerPools;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
@@ -57,6 +56,9 @@ final class JsonFormat {
       Pattern.compile(
           " \\([^()]*(Feature[. ]|`CoercionConfig`)[^()]*\\)|: (enable|disable|not allowed as per) \\S*Feature\\..*");
 
+  /** A larger value would leave a large buffer behind. */
+  private static final int MAX_REUSED = 64 * 1024;
+
   private final Class<?> type;
   private final JsonTypes parts;
   private final byte firstByte;
@@ -69,8 +71,27 @@ final class JsonFormat {
   private final ObjectWriter nameWriter;
   private final ObjectWriter labelWriter;
 
+  private final boolean isForOneThread;
+
+  /** The streams to reuse. They are taken out while in use, so a failure leaves nothing behind. */
+  private @Nullable JsonStreams idle;
+
+  /** Creates a copy that only one thread at a time may use, which is faster. */
+  JsonFormat(JsonFormat shared) {
+    type = shared.type;
+    parts = shared.parts;
+    firstByte = shared.firstByte;
+    sharesLabels = shared.sharesLabels;
+    nameReader = shared.nameReader;
+    labelReader = shared.labelReader;
+    nameWriter = shared.nameWriter;
+    labelWriter = shared.labelWriter;
+    isForOneThread = true;
+  }
+
   JsonFormat(Class<?> type) {
     this.type = type;
+    isForOneThread = false;
     parts = JsonTypes.of(type);
     boolean hasLabel =
         parts.constants().stream().anyMatch(each -> !each.name().equals(each.toString()));
@@ -89,8 +110,6 @@ final class JsonFormat {
   /** Whether a value can be read must not depend on what has been read before. */
   private static JsonFactory factory(boolean hasMap) {
     return JsonFactory.builder()
-        // By default, all threads contend for one pool of buffers.
-        .recyclerPool(JsonRecyclerPools.threadLocalPool())
         // It is always UTF-8. On JDK 25.0.3, the compiled detection fails for a single byte.
         .disable(JsonFactory.Feature.CHARSET_DETECTION)
         // Similar keys collide in the table of names, which gets slow, and suspects an attack.
@@ -122,6 +141,7 @@ final class JsonFormat {
         .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
         .addModule(
             new SimpleModule()
+                .setValueInstantiators(new JsonRecords())
                 .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
                 .addAbstractTypeMapping(Queue.class, ArrayDeque.class)
                 .addAbstractTypeMapping(Deque.class, ArrayDeque.class))
@@ -167,10 +187,48 @@ final class JsonFormat {
   }
 
   byte[] write(Object value) {
-    byte[] json = nameWriter.writeValueAsBytes(value);
+    byte[] json = json(value);
     return parts.constants().isEmpty()
         ? json
         : ByteBuffer.allocate(1 + json.length).put(firstByte).put(json).array();
+  }
+
+  private byte[] json(Object value) {
+    if (isForOneThread) {
+      JsonStreams streams = takeStreams();
+      try {
+        byte[] json = streams.write(value);
+        idle = json.length <= MAX_REUSED ? streams : null;
+        return json;
+      } catch (RuntimeException e) {
+        // A new generator says what is wrong.
+      }
+    }
+    return nameWriter.writeValueAsBytes(value);
+  }
+
+  private JsonStreams takeStreams() {
+    JsonStreams streams = idle == null ? new JsonStreams(nameWriter, nameReader) : idle;
+    idle = null;
+    return streams;
+  }
+
+  /** Returns the value if {@link #write} gives exactly these bytes for it, as it usually does. */
+  private @Nullable Object readUsual(byte[] bytes, boolean checksContent) {
+    if (!isForOneThread || bytes.length > MAX_REUSED || hasLabels(bytes)) {
+      return null;
+    }
+    JsonStreams streams = takeStreams();
+    try {
+      Object value = streams.read(bytes, start(bytes));
+      if (checksContent && !isSameJson(streams.write(value), bytes)) {
+        return null;
+      }
+      idle = streams;
+      return value;
+    } catch (RuntimeException e) {
+      return null; // A new parser says what is wrong.
+    }
   }
 
   boolean isEncodedAs(Object value, byte[] bytes) {
@@ -178,11 +236,22 @@ final class JsonFormat {
   }
 
   private boolean hasSameJson(Object value, byte[] bytes) {
-    byte[] json = writerOf(bytes).writeValueAsBytes(value);
+    return isSameJson(hasLabels(bytes) ? labelWriter.writeValueAsBytes(value) : json(value), bytes);
+  }
+
+  private boolean hasLabels(byte[] bytes) {
+    return start(bytes) == 0 && !parts.constants().isEmpty();
+  }
+
+  private static boolean isSameJson(byte[] json, byte[] bytes) {
     return Arrays.equals(json, 0, json.length, bytes, start(bytes), bytes.length);
   }
 
   Object read(byte[] bytes, boolean checksContent) throws IOException {
+    Object usual = readUsual(bytes, checksContent);
+    if (usual != null) {
+      return usual;
+    }
     int start = start(bytes);
     ObjectReader reader = start == 0 ? labelReader : nameReader;
     try {

@@ -27,10 +27,11 @@ import tools.jackson.databind.type.TypeFactory;
  */
 final class JsonTypes {
 
-  private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
-
   private static final Set<Class<?>> HARMLESS =
       Set.of(JsonTypeInfo.class, JsonTypeName.class, JsonSubTypes.class, JsonAlias.class);
+
+  /** It caches classes, so a static one would keep a program's class loader alive. */
+  private final TypeFactory types = TypeFactory.createDefaultInstance();
 
   private final Set<JavaType> seen = new HashSet<>();
 
@@ -43,7 +44,7 @@ final class JsonTypes {
   /** Inspects a type, or throws an {@link IllegalArgumentException} that says what to change. */
   static JsonTypes of(Class<?> type) {
     JsonTypes found = new JsonTypes();
-    found.check(TYPES.constructType(type), type.getSimpleName());
+    found.check(found.types.constructType(type), type.getSimpleName());
     return found;
   }
 
@@ -81,7 +82,7 @@ final class JsonTypes {
         throw refusal(path, raw, "needs @JsonTypeInfo(use = Id.NAME), to tell its subtypes apart");
       }
       for (Class<?> subtype : raw.getPermittedSubclasses()) {
-        check(TYPES.constructSpecializedType(type, subtype), subtype.getSimpleName());
+        check(types.constructSpecializedType(type, subtype), subtype.getSimpleName());
       }
     } else if (raw == Optional.class) {
       check(type.containedTypeOrUnknown(0), path);
@@ -115,7 +116,7 @@ final class JsonTypes {
   private void checkRecord(JavaType type, String path) {
     Class<?> raw = type.getRawClass();
     for (RecordComponent each : raw.getRecordComponents()) {
-      JavaType declared = TYPES.resolveMemberType(each.getGenericType(), type.getBindings());
+      JavaType declared = types.resolveMemberType(each.getGenericType(), type.getBindings());
       check(declared, path + "." + each.getName());
     }
   }

@@ -68,8 +68,11 @@ public final class Adapters {
     return TimeUnit.NANOSECONDS.convert(Duration.ofSeconds(time.getEpochSecond(), time.getNano()));
   }
 
-  /** Returns a codec that reports invalid bytes as the runtime expects. */
-  public static <S, M> MessageCodec<S, M> toRuntime(Codec<S, M> codec) {
+  /**
+   * Returns a codec that reports invalid bytes as the runtime expects, for one thread at a time.
+   */
+  public static <S, M> MessageCodec<S, M> toRuntime(Codec<S, M> shared) {
+    Codec<S, M> codec = shared instanceof Rewriting<S, M> own ? own.forOneThread() : shared;
     SelfChecking<S, M> checker = codec instanceof SelfChecking<S, M> own ? own : null;
     return new MessageCodec<>() {
       private @Nullable S checked;

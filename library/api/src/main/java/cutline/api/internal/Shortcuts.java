@@ -25,6 +25,9 @@ public final class Shortcuts {
   /** A codec that checks what it decodes by encoding it again. */
   public interface Rewriting<S, M> extends Codec<S, M> {
 
+    /** Returns a copy that reuses its buffers, so only one thread at a time may use it. */
+    Codec<S, M> forOneThread();
+
     /** Returns the codec without that check, which bytes that it has just written don't need. */
     Codec<S, M> forOwnBytes();
 

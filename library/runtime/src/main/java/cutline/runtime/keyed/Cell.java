@@ -1,8 +1,15 @@
 package cutline.runtime.keyed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** An entry of {@link KeyedState} in memory. Only the {@link ChangeLog} changes it. */
+/**
+ * An entry of {@link KeyedState} in memory. There may be many millions, so its key and its value
+ * share one array. The cell itself gives the indexes something to refer to when that array is
+ * replaced.
+ */
 final class Cell {
 
   /**
@@ -11,62 +18,133 @@ final class Cell {
    */
   private static final int OVERHEAD = 32;
 
-  private final String key;
-  private byte @Nullable [] value;
-  private boolean isUnsaved;
+  // The array starts with a byte of flags, and two for the length of the key in UTF-8.
+  private static final int HAS_VALUE = 1;
+  private static final int IS_UNSAVED = 2;
+  static final int KEY_START = 3;
 
-  // Where Segments lists this cell. A reference would cost the garbage collector more than numbers.
+  private static final byte[] FORGOTTEN = new byte[KEY_START];
+
+  private byte[] data;
+
+  /** The number of the segment that has the value; see {@link Segments}. */
   private int segment;
-  private int slot = -1;
 
-  Cell(String key) {
-    this.key = key;
+  /** The last cut for which the old value has been kept; see {@link Cuts}. */
+  private int keptFor;
+
+  /** {@code value} is {@code null} for a removal, or for an entry that didn't exist. */
+  Cell(String key, byte @Nullable [] value) {
+    byte[] text = key.getBytes(UTF_8);
+    data = new byte[KEY_START + text.length + (value == null ? 0 : value.length)];
+    data[1] = (byte) (text.length >> Byte.SIZE);
+    data[2] = (byte) text.length;
+    System.arraycopy(text, 0, data, KEY_START, text.length);
+    setValue(value);
+  }
+
+  /** Returns the key and the value without copying them. Don't change or keep the array. */
+  byte[] data() {
+    return data;
+  }
+
+  int valueStart() {
+    return KEY_START + (Byte.toUnsignedInt(data[1]) << Byte.SIZE | Byte.toUnsignedInt(data[2]));
   }
 
   String key() {
-    return key;
+    return new String(data, KEY_START, valueStart() - KEY_START, UTF_8);
   }
 
-  /**
-   * Returns {@code null} once the entry is removed. If the key is put again, it gets a new cell.
-   */
+  /** Is like {@code key().compareTo(other)}, but decodes the key only if it isn't ASCII. */
+  int compareKey(String other) {
+    int length = valueStart() - KEY_START;
+    for (int i = 0; i < Math.min(length, other.length()); i++) {
+      byte own = data[KEY_START + i];
+      if (own != other.charAt(i)) {
+        return own < 0 ? key().compareTo(other) : own - other.charAt(i);
+      }
+    }
+    return length - other.length();
+  }
+
+  /** Returns four bytes of the key, as a number that sorts as the keys' strings do. */
+  int keyDigit(int offset) {
+    int digit = 0;
+    for (int i = KEY_START + offset; i < KEY_START + offset + Integer.BYTES; i++) {
+      int next = i < valueStart() ? Byte.toUnsignedInt(data[i]) : -1;
+      // In a string, unlike in UTF-8, U+E000 to U+FFFF come after all other characters.
+      digit = digit << Byte.SIZE | (next == 0xEE || next == 0xEF ? next + 8 : next + 1);
+    }
+    return digit ^ Integer.MIN_VALUE;
+  }
+
+  /** Returns false once the entry is removed. If its key is put again, it gets a new cell. */
+  boolean hasValue() {
+    return (data[0] & HAS_VALUE) != 0;
+  }
+
+  /** Returns a copy of the value. */
   byte @Nullable [] value() {
-    return value;
+    return hasValue() ? Arrays.copyOfRange(data, valueStart(), data.length) : null;
   }
 
+  boolean holds(byte @Nullable [] value) {
+    return value != null && Arrays.equals(data, valueStart(), data.length, value, 0, value.length);
+  }
+
+  /** Reuses the array if it can. The garbage collector would have to copy a new one. */
   void setValue(byte @Nullable [] value) {
-    this.value = value;
+    int length = valueStart() + (value == null ? 0 : value.length);
+    if (length != data.length) {
+      data = Arrays.copyOf(data, length);
+    }
+    if (value != null) {
+      System.arraycopy(value, 0, data, valueStart(), value.length);
+    }
+    setFlag(HAS_VALUE, value != null);
+  }
+
+  /** Frees the key of a removed entry, because a segment may still list its cell. */
+  void forgetKey() {
+    data = FORGOTTEN;
   }
 
   boolean isUnsaved() {
-    return isUnsaved;
+    return (data[0] & IS_UNSAVED) != 0;
   }
 
   void setUnsaved(boolean isUnsaved) {
-    this.isUnsaved = isUnsaved;
+    setFlag(IS_UNSAVED, isUnsaved);
+  }
+
+  private void setFlag(int flag, boolean isSet) {
+    data[0] = (byte) (isSet ? data[0] | flag : data[0] & ~flag);
   }
 
   int segment() {
     return segment;
   }
 
-  /** Returns the cell's index in its segment; -1 if it is in none. */
-  int slot() {
-    return slot;
+  void moveTo(int segment) {
+    this.segment = segment;
   }
 
-  void moveTo(int segment, int slot) {
-    this.segment = segment;
-    this.slot = slot;
+  int keptFor() {
+    return keptFor;
+  }
+
+  void setKeptFor(int cut) {
+    keptFor = cut;
   }
 
   /** Returns how much of the log the entry, or its removal, counts for. */
   int bytes() {
-    return OVERHEAD + key.length() + (value == null ? 0 : value.length);
+    return OVERHEAD + data.length - KEY_START;
   }
 
   /** Like {@link #bytes}, but 0 for a removed entry. */
   int liveBytes() {
-    return value == null ? 0 : bytes();
+    return hasValue() ? bytes() : 0;
   }
 }

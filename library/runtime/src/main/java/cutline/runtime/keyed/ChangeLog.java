@@ -11,9 +11,7 @@ import cutline.runtime.store.StoreKey;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +38,7 @@ final class ChangeLog {
 
   private final BufferedStore store;
   private final EntryWriter writer = new EntryWriter();
-  private final Map<String, Cell> cells = new HashMap<>();
+  private final CellTable cells;
   private final Segments segments = new Segments();
 
   /** The cells that have changed since the last {@link #save}. One step may change a key often. */
@@ -53,14 +51,15 @@ final class ChangeLog {
   private long liveBytes;
   private long savedLiveBytes;
 
-  ChangeLog(BufferedStore store) throws Store.StoreException {
+  ChangeLog(BufferedStore store, long seed) throws Store.StoreException {
     this.store = store;
+    this.cells = new CellTable(seed);
     store.scan(
         StoreKey.KEYED.key(),
         (key, value) -> {
           String rest = StoreKey.KEYED.rest(key);
           if (rest.contains(" ")) {
-            rows.add(apply(rest, value.clone()));
+            rows.add(apply(rest, value));
           } else if (!key.equals(StoreKey.HAS_CHUNKS)) {
             load(Long.parseLong(rest), value);
           }
@@ -81,13 +80,20 @@ final class ChangeLog {
 
   /** Changes an entry in memory only, and returns its cell. */
   private Cell apply(String key, byte @Nullable [] value) {
-    Cell cell = cells.computeIfAbsent(key, Cell::new);
-    liveBytes -= cell.liveBytes();
-    cell.setValue(value);
-    liveBytes += cell.liveBytes();
-    if (value == null) {
-      cells.remove(key);
+    Cell cell = cells.get(key);
+    if (cell == null) {
+      cell = new Cell(key, value);
+      if (value != null) {
+        cells.add(key, cell);
+      }
+    } else {
+      if (value == null) {
+        cells.remove(key);
+      }
+      liveBytes -= cell.liveBytes();
+      cell.setValue(value);
     }
+    liveBytes += cell.liveBytes();
     return cell;
   }
 
@@ -99,29 +105,13 @@ final class ChangeLog {
     return cells.size();
   }
 
-  /** Returns the cells in the order of the log, which often has long runs of ascending keys. */
-  List<Cell> inLogOrder() {
-    List<Cell> live = segments.cells();
-    live.addAll(rows);
-    return live;
+  Cell[] cells() {
+    return cells.toArray();
   }
 
-  /**
-   * Changes an entry, and returns its cell.
-   *
-   * @param cell the result of {@link #get}
-   * @param value is copied; {@code null} removes the entry
-   */
-  Cell set(String key, @Nullable Cell cell, byte @Nullable [] value) {
-    if (cell != null
-        && cell.value() != null
-        && value != null
-        && cell.value().length == value.length) {
-      // Reuses the array. The garbage collector would have to copy a new one, and pause longer.
-      System.arraycopy(value, 0, cell.value(), 0, value.length);
-    } else {
-      cell = apply(key, value == null ? null : value.clone());
-    }
+  /** Changes an entry, or removes it if {@code value} is {@code null}, and returns its cell. */
+  Cell set(String key, byte @Nullable [] value) {
+    Cell cell = apply(key, value);
     if (!cell.isUnsaved()) {
       cell.setUnsaved(true);
       unsaved.add(cell);
@@ -183,8 +173,7 @@ final class ChangeLog {
   private int appendChunk(List<Cell> changed, int first) {
     segments.addChunk(nextNumber);
     int next = first;
-    while (next < changed.size()
-        && writer.add(changed.get(next).key(), changed.get(next).value())) {
+    while (next < changed.size() && writer.add(changed.get(next))) {
       Cell written = changed.get(next++);
       written.setUnsaved(false);
       segments.add(written);
@@ -220,7 +209,8 @@ final class ChangeLog {
     for (KeyedEntry entry = reader.next(); entry != null; entry = reader.next()) {
       String[] parts = entry.getKey().split(" ", 2);
       String key = KeyedState.key(parts[0], parts.length == 2 ? parts[1] : "");
-      while (!writer.add(key, KeyedState.requireFit(key, entry.getValue().toByteArray()))) {
+      Cell cell = new Cell(key, KeyedState.requireFit(key, entry.getValue().toByteArray()));
+      while (!writer.add(cell)) {
         store.put(key(number++), writer.take());
         store.commitIfLarge();
       }

@@ -84,8 +84,14 @@ public final class Cuts {
   /** The snapshot that this process has promised to restore, if any. Its cut is never dropped. */
   private @Nullable SnapshotId pinned;
 
-  /** The keys whose old values have already been kept for the newest cut. */
-  private KeyDigests kept = new KeyDigests();
+  /** Counts the cuts. A cell with this number has its old value in the newest one. */
+  private int generation = 1;
+
+  /** The keys that have no cell to say so, because they have been removed since the newest cut. */
+  private KeyDigests removed = new KeyDigests();
+
+  /** How many old values the newest cut has. */
+  private int keptCount;
 
   /** The full chunks that aren't in the store yet. */
   private final List<Chunk> unsaved = new ArrayList<>();
@@ -123,9 +129,14 @@ public final class Cuts {
    * Loads which keys already have an old value in the newest cut. Call this before the first {@link
    * #keep}.
    */
-  void resume() throws Store.StoreException {
+  void resume(ChangeLog entries) throws Store.StoreException {
     if (!cuts.isEmpty()) {
-      kept = keysOf(cuts.lastKey());
+      read(
+          cuts.lastKey(),
+          old -> {
+            keptCount++;
+            markKept(old.getKey(), entries.get(old.getKey()));
+          });
     }
   }
 
@@ -142,7 +153,9 @@ public final class Cuts {
 
   private void add(Cut cut) {
     put(cuts.isEmpty() ? 1 : cuts.lastKey() + 1, cut);
-    kept = new KeyDigests();
+    generation++;
+    removed = new KeyDigests();
+    keptCount = 0;
   }
 
   private void put(long number, Cut cut) {
@@ -183,20 +196,32 @@ public final class Cuts {
 
   /**
    * Keeps an entry's old value, if this is its first change since the newest cut. Call this before
-   * each change. {@code old} is {@code null} if the entry doesn't exist.
+   * each change, and {@link #markKept} after it.
+   *
+   * @param old {@code null} if the entry doesn't exist
    */
-  void keep(String key, byte @Nullable [] old) {
-    if (!cuts.isEmpty() && kept.add(key)) {
-      append(cuts.lastKey(), key, old);
+  void keep(String key, @Nullable Cell old) {
+    if (!cuts.isEmpty() && (old == null ? !removed.contains(key) : old.keptFor() != generation)) {
+      keptCount++;
+      append(cuts.lastKey(), key, old == null ? new Cell(key, null) : old);
     }
   }
 
-  private void append(long cut, String key, byte @Nullable [] old) {
-    if (next.isEmpty() || cut != nextCut || !next.add(key, old)) {
+  /** Remembers that the newest cut has a key's old value. A removed entry has no {@code cell}. */
+  void markKept(String key, @Nullable Cell cell) {
+    if (cell != null) {
+      cell.setKeptFor(generation);
+    } else if (!cuts.isEmpty()) {
+      removed.add(key);
+    }
+  }
+
+  private void append(long cut, String key, Cell old) {
+    if (next.isEmpty() || cut != nextCut || !next.add(old)) {
       endChunk();
       nextCut = cut;
       nextFirstKey = key;
-      next.add(key, old);
+      next.add(old);
     }
   }
 
@@ -266,7 +291,7 @@ public final class Cuts {
 
   /** Adds a divider if one is due. {@code entries} is the current number of entries. */
   void limitSurplus(int entries) {
-    if (kept.size() > entries + MAX_SURPLUS) {
+    if (keptCount > entries + MAX_SURPLUS) {
       add(new Cut(NO_SNAPSHOT + cuts.lastKey(), Use.DIVIDER));
       dropOldest();
     }
@@ -278,7 +303,7 @@ public final class Cuts {
    * snapshot that a user still wants to restore.
    */
   void limitSurplusInRestore(int entries) {
-    if (kept.size() > entries + MAX_SURPLUS) {
+    if (keptCount > entries + MAX_SURPLUS) {
       add(new Cut(NO_SNAPSHOT + cuts.lastKey(), Use.RELEASED));
     }
   }
@@ -375,7 +400,7 @@ public final class Cuts {
         (key, old) -> {
           for (KeyedEntry entry = old.next(); entry != null; entry = old.next()) {
             if (keys.add(entry.getKey())) {
-              append(target, entry.getKey(), KeyedState.value(entry));
+              append(target, entry.getKey(), new Cell(entry.getKey(), KeyedState.value(entry)));
             }
             if (!unsaved.isEmpty()) { // A chunk of version 0.1.0 may be huge.
               saveFullChunks();

@@ -11,6 +11,8 @@ import java.security.NoSuchAlgorithmException;
  */
 final class KeyDigests {
 
+  private record Digest(long high, long low) {}
+
   private final MessageDigest sha256;
 
   /** A hash table with linear probing. A slot is two numbers; the first is 0 if it is free. */
@@ -30,25 +32,39 @@ final class KeyDigests {
     return size;
   }
 
+  boolean contains(String key) {
+    return size > 0 && slots[slot(digest(key))] != 0;
+  }
+
   /** Adds a key, and returns whether it is new. */
   boolean add(String key) {
     if (size > slots.length / 8 * 3) {
       grow();
     }
-    ByteBuffer digest = ByteBuffer.wrap(sha256.digest(key.getBytes(StandardCharsets.UTF_8)));
-    return add(digest.getLong() | 1, digest.getLong());
+    return add(digest(key));
   }
 
-  private boolean add(long high, long low) {
-    int slot = (int) (2 * low) & (slots.length - 1);
-    while (slots[slot] != 0) {
-      if (slots[slot] == high && slots[slot + 1] == low) {
-        return false;
-      }
+  private Digest digest(String key) {
+    ByteBuffer digest = ByteBuffer.wrap(sha256.digest(key.getBytes(StandardCharsets.UTF_8)));
+    return new Digest(digest.getLong() | 1, digest.getLong());
+  }
+
+  /** Returns the digest's slot, or a free one. */
+  private int slot(Digest digest) {
+    int slot = (int) (2 * digest.low()) & (slots.length - 1);
+    while (slots[slot] != 0 && (slots[slot] != digest.high() || slots[slot + 1] != digest.low())) {
       slot = (slot + 2) & (slots.length - 1);
     }
-    slots[slot] = high;
-    slots[slot + 1] = low;
+    return slot;
+  }
+
+  private boolean add(Digest digest) {
+    int slot = slot(digest);
+    if (slots[slot] != 0) {
+      return false;
+    }
+    slots[slot] = digest.high();
+    slots[slot + 1] = digest.low();
     size++;
     return true;
   }
@@ -59,7 +75,7 @@ final class KeyDigests {
     size = 0;
     for (int slot = 0; slot < old.length; slot += 2) {
       if (old[slot] != 0) {
-        add(old[slot], old[slot + 1]);
+        add(new Digest(old[slot], old[slot + 1]));
       }
     }
   }

@@ -85,7 +85,7 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
     if (!isInRange(Objects.requireNonNull(key, "a key can't be null"))) {
       throw outsideRange(key);
     }
-    String whole = KeyedState.key(name, key);
+    String whole = whole(KeyedState.requireKey(name, key));
     V before = maps.get(whole, type);
     maps.set(name, whole, type, value);
     return before;
@@ -120,9 +120,7 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
 
   @Override
   public int size() {
-    return from.isEmpty() && to == null
-        ? maps.size(name)
-        : maps.keys().subSet(whole(from), end()).size();
+    return from.isEmpty() && to == null ? maps.size(name) : maps.keys().count(whole(from), end());
   }
 
   @Override
@@ -141,7 +139,7 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
   }
 
   private @Nullable String keyAbove(@Nullable String key) {
-    return own(key == null ? maps.keys().ceiling(whole(from)) : maps.keys().higher(whole(key)));
+    return own(maps.keys().ceiling(whole(key == null ? from : key + "\0")));
   }
 
   private @Nullable String keyBelow(@Nullable String key) {

@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +35,7 @@ public final class KeyedMaps {
    */
   private @Nullable Value<?> lastDecoded;
 
-  private byte[] lastDecodedBytes = {};
+  private String lastDecodedKey = "";
 
   /** A decoded value. {@code isPut} says whether the call has put it, rather than only read it. */
   private record Value<V>(V value, Class<V> type, boolean isPut) {}
@@ -78,7 +77,7 @@ public final class KeyedMaps {
     if (touched.isEmpty()) {
       return;
     }
-    List<Change> changes = new ArrayList<>();
+    List<Change> changes = new ArrayList<>(touched.size());
     touched.forEach((key, value) -> {
       advance();
       byte[] bytes = value == null ? null : encodeIfChanged(key, value);
@@ -86,6 +85,7 @@ public final class KeyedMaps {
         changes.add(new Change(key, bytes));
       }
     });
+    lastDecoded = null;
     changes.forEach(change -> state.set(change.key(), change.bytes()));
     endCall();
   }
@@ -131,13 +131,13 @@ public final class KeyedMaps {
 
   private void endCall() {
     // A new map is faster than clear(), which takes time proportional to the capacity.
-    touched = new LinkedHashMap<>();
+    touched = LinkedHashMap.newLinkedHashMap(2);
     growth.clear();
   }
 
   // The methods below take and return whole keys, which start with the name of their map.
 
-  NavigableSet<String> keys() {
+  KeyOrder keys() {
     guard.requireCall();
     return state.keys();
   }
@@ -158,28 +158,29 @@ public final class KeyedMaps {
     if (known != null) {
       return type.cast(known.value());
     }
-    byte[] bytes = touched.containsKey(key) ? null : state.get(key);
+    if (touched.containsKey(key)) {
+      return null;
+    } else if (lastDecoded != null && lastDecoded.type() == type && lastDecodedKey.equals(key)) {
+      return type.cast(lastDecoded.value());
+    }
+    byte[] bytes = state.get(key);
     if (bytes == null) {
       return null;
-    }
-    if (lastDecoded != null
-        && lastDecoded.type() == type
-        && Arrays.equals(lastDecodedBytes, bytes)) {
-      return type.cast(lastDecoded.value());
     }
     Value<V> read = new Value<>(decode(key, bytes, type), type, false);
     if (Values.isImmutable(read.value())) {
       lastDecoded = read;
-      lastDecodedBytes = bytes;
+      lastDecodedKey = key;
     } else {
       touched.put(key, read);
     }
     return read.value();
   }
 
+  /** The codec may overwrite {@code bytes}. */
   private <V> V decode(String key, byte[] bytes, Class<V> type) {
     try {
-      return codec.decodeValue(bytes.clone(), type); // The codec may overwrite its input.
+      return codec.decodeValue(bytes, type);
     } catch (MalformedException e) {
       throw new IllegalStateException(
           ("the entry '%s' can't be read (%s): use the version that wrote it, or delete it with"

@@ -14,13 +14,11 @@ import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.KeyedPiece;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -44,11 +42,6 @@ public final class KeyedState {
   /** The limit for a key with the name of its map. */
   public static final int MAX_WHOLE_KEY_LENGTH = MAX_NAME_LENGTH + 1 + MAX_KEY_LENGTH;
 
-  /**
-   * Stands in {@link #sorted} for an entry that the current call has added, until the call ends.
-   */
-  private static final Cell NO_VALUE_YET = new Cell("");
-
   private final BufferedStore store;
 
   private final ChangeLog entries;
@@ -57,7 +50,7 @@ public final class KeyedState {
    * The same cells in the order of their keys, so that reading a cut needs no lookups. During a
    * call, it already has the keys that the call has added, and lacks those that it has removed.
    */
-  private final NavigableMap<String, Cell> sorted = new TreeMap<>();
+  private final KeyOrder sorted;
 
   private final Map<String, Integer> sizes = new HashMap<>();
 
@@ -76,27 +69,41 @@ public final class KeyedState {
   /**
    * Loads all entries, and writes nothing. Call {@link #finishRestore} next, and {@link
    * #convertRows} before any entry changes.
+   *
+   * @param seed a number that no client can guess; see {@link CellTable}
    */
-  public KeyedState(BufferedStore store, Cuts cuts) throws Store.StoreException {
+  public KeyedState(BufferedStore store, Cuts cuts, long seed) throws Store.StoreException {
     this.store = store;
     this.cuts = cuts;
-    this.entries = new ChangeLog(store);
-    List<Cell> cells = entries.inLogOrder();
-    cells.sort( // Random insertions would be slower.
-        (one, other) -> {
-          advance();
-          return one.key().compareTo(other.key());
-        });
-    for (Cell cell : cells) {
-      advance();
-      try {
-        add(cell);
-        timers.changed(cell.key(), null, cell.value());
-      } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-        throw new Store.StoreException("the entry '" + cell.key() + "' is corrupt", e);
-      }
+    this.entries = new ChangeLog(store, seed);
+    this.sorted = new KeyOrder(entries.cells(), store.progress());
+    String first = sorted.ceiling("");
+    while (first != null) {
+      first = sorted.ceiling(loadMap(first));
     }
-    cuts.resume();
+    cuts.resume(entries);
+  }
+
+  /** Counts the entries of the map with this first key, and returns the lowest key above it. */
+  private String loadMap(String first) throws Store.StoreException {
+    try {
+      String name = first.substring(0, first.indexOf(' '));
+      String end = name + "!"; // '!' is the character after the space.
+      sorted.visit(
+          first,
+          end,
+          cell -> {
+            advance();
+            if (name.equals(DueTime.MAP)) {
+              timers.changed(cell.key(), null, cell.value());
+            }
+            return true;
+          });
+      sizes.put(name, sorted.count(first, end));
+      return end;
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new Store.StoreException("the entry '" + first + "' or one after it is corrupt", e);
+    }
   }
 
   /** Converts a store that has a row for each entry. It commits, unless there is no row. */
@@ -125,18 +132,21 @@ public final class KeyedState {
    * @throws IllegalArgumentException if the name or the key is invalid
    */
   public static String key(String name, String key) {
-    String whole = requireName(name) + " " + key;
+    return requireName(name) + " " + requireKey(name, key);
+  }
+
+  static String requireKey(String name, String key) {
     if (key.length() > MAX_KEY_LENGTH || hasLoneSurrogate(key)) {
       throw new IllegalArgumentException(
           "a key of '%s' must be valid Unicode with at most %d characters"
               .formatted(name, MAX_KEY_LENGTH));
     }
-    return whole;
+    return key;
   }
 
   private static boolean hasLoneSurrogate(String text) {
     for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
-      if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
+      if (Character.isSurrogate(text.charAt(i)) && Character.isBmpCodePoint(text.codePointAt(i))) {
         return true;
       }
     }
@@ -176,15 +186,15 @@ public final class KeyedState {
 
   byte @Nullable [] get(String key) {
     Cell cell = entries.get(key);
-    return cell == null || cell.value() == null ? null : cell.value().clone();
+    return cell == null ? null : cell.value();
   }
 
   int size(String name) {
     return sizes.getOrDefault(name, 0);
   }
 
-  NavigableSet<String> keys() {
-    return sorted.navigableKeySet();
+  KeyOrder keys() {
+    return sorted;
   }
 
   /**
@@ -194,7 +204,7 @@ public final class KeyedState {
    */
   void list(String key, boolean isPresent) {
     if (isPresent) {
-      sorted.put(key, Objects.requireNonNullElse(entries.get(key), NO_VALUE_YET));
+      sorted.put(key, Objects.requireNonNullElseGet(entries.get(key), () -> new Cell(key, null)));
     } else {
       sorted.remove(key);
     }
@@ -214,19 +224,22 @@ public final class KeyedState {
   /** Changes an entry. If {@code value} is {@code null}, deletes the entry. */
   void set(String key, byte @Nullable [] value) {
     advance();
-    Cell cell = entries.get(key);
-    byte[] old = cell == null ? null : cell.value();
-    if (Arrays.equals(old, value)) {
+    Cell old = entries.get(key);
+    if (old == null ? value == null : old.holds(value)) {
       return;
     }
     keepForCuts(key, old);
-    timers.changed(key, old, value);
-    cell = entries.set(key, cell, value);
+    if (DueTime.isTimer(key)) {
+      timers.changed(key, get(key), value);
+    }
+    Cell cell = entries.set(key, value);
+    cuts.markKept(key, value == null ? null : cell);
     if (value == null) {
       sorted.remove(key);
       count(key, -1);
     } else if (old == null) {
-      add(cell);
+      sorted.put(key, cell);
+      count(key, 1);
     }
   }
 
@@ -235,18 +248,13 @@ public final class KeyedState {
     store.progress().advance();
   }
 
-  private void keepForCuts(String key, byte @Nullable [] old) {
+  private void keepForCuts(String key, @Nullable Cell old) {
     cuts.keep(key, old);
     for (NavigableMap<String, byte @Nullable []> reading : readings.values()) {
       if (!reading.containsKey(key)) {
-        reading.put(key, old == null ? null : old.clone());
+        reading.put(key, old == null ? null : old.value());
       }
     }
-  }
-
-  private void add(Cell cell) {
-    sorted.put(cell.key(), cell);
-    count(cell.key(), 1);
   }
 
   /** Accounts for a key that was added (1) or removed (-1). */
@@ -307,13 +315,13 @@ public final class KeyedState {
       PieceWriter piece, String after, NavigableMap<String, byte @Nullable []> old) {
     String from = after;
     for (Map.Entry<String, byte @Nullable []> next : old.tailMap(after, false).entrySet()) {
-      if (!piece.addAll(sorted.subMap(from, false, next.getKey(), false))
-          || !piece.add(next.getKey(), next.getValue())) {
+      if (!sorted.visit(from + "\0", next.getKey(), piece::add)
+          || !piece.add(new Cell(next.getKey(), next.getValue()))) {
         return false;
       }
       from = next.getKey();
     }
-    return piece.addAll(sorted.tailMap(from, false));
+    return sorted.visit(from + "\0", null, piece::add);
   }
 
   private NavigableMap<String, byte @Nullable []> oldValues(SnapshotId id)
@@ -372,7 +380,7 @@ public final class KeyedState {
     timers.forgetFailures();
     cuts.pin(null);
     while (wanted.getFirst().isEmpty() && entries.size() > 0) {
-      rollBack(sorted.firstKey(), null);
+      rollBack(Objects.requireNonNull(sorted.ceiling("")), null);
     }
     for (long cut : cuts.since(wanted.getFirst()).reversed()) {
       // Entries that shrink go first, so that memory never has to hold more than at either cut.

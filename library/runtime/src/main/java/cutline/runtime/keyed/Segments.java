@@ -3,7 +3,6 @@ package cutline.runtime.keyed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The index of a {@link ChangeLog}: how large its chunks are, and which cells still have their
@@ -22,19 +21,11 @@ final class Segments {
     long lastChunk;
     long bytes;
 
-    /** A cell's slot is {@code null} once it has changed again. */
-    final ArrayList<@Nullable Cell> cells = new ArrayList<>();
+    /** The cells that were written here. Some have been written again since, or removed. */
+    final ArrayList<Cell> cells = new ArrayList<>();
 
     Segment(long firstChunk) {
       this.firstChunk = firstChunk;
-    }
-
-    void addLiveTo(List<Cell> live) {
-      for (Cell cell : cells) {
-        if (cell != null) {
-          live.add(cell);
-        }
-      }
     }
   }
 
@@ -63,14 +54,13 @@ final class Segments {
 
   /** Remembers that the newest chunk has a cell's value, or its removal. */
   void add(Cell cell) {
-    if (cell.slot() >= 0) {
-      segments.get(cell.segment() - oldest).cells.set(cell.slot(), null);
-    }
-    if (cell.value() != null) {
-      cell.moveTo(oldest + segments.size() - 1, segments.getLast().cells.size());
-      segments.getLast().cells.add(cell);
-    }
     grow(cell.bytes());
+    if (cell.hasValue()) {
+      cell.moveTo(oldest + segments.size() - 1);
+      segments.getLast().cells.add(cell);
+    } else {
+      cell.forgetKey();
+    }
   }
 
   private void grow(int more) {
@@ -78,26 +68,23 @@ final class Segments {
     bytes += more;
   }
 
-  /** Returns the live cells, in the order of the log. */
-  List<Cell> cells() {
-    List<Cell> live = new ArrayList<>();
-    segments.forEach(segment -> segment.addLiveTo(live));
-    return live;
-  }
-
   /**
    * Removes the oldest segment, passes on the numbers of its chunks, and returns its live cells.
    */
   List<Cell> removeOldest(LongConsumer chunks) {
     Segment removed = segments.removeFirst();
-    oldest++;
     bytes -= removed.bytes;
     for (long number = removed.firstChunk; number <= removed.lastChunk; number++) {
       chunks.accept(number);
     }
     List<Cell> live = new ArrayList<>();
-    removed.addLiveTo(live);
-    live.forEach(cell -> cell.moveTo(0, -1));
+    for (Cell cell : removed.cells) {
+      if (cell.segment() == oldest && cell.hasValue()) {
+        cell.moveTo(oldest - 1); // The segment may list it again.
+        live.add(cell);
+      }
+    }
+    oldest++;
     return live;
   }
 }

@@ -62,11 +62,8 @@ public final class TimerQueue {
   /** The blocked timers, by entry. One stays blocked if it is set to another time. */
   private final Map<String, Timer> blocked = new TreeMap<>();
 
-  /** Called for each change of any entry. A value is {@code null} if the entry doesn't exist. */
+  /** Called for each change of a timer. A value is {@code null} if the entry doesn't exist. */
   void changed(String entry, byte @Nullable [] old, byte @Nullable [] value) {
-    if (!DueTime.isTimer(entry)) {
-      return;
-    }
     if (old != null) {
       remove(new Timer(DueTime.decode(old).nanos(), entry));
     }

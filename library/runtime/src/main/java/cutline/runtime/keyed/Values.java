@@ -31,17 +31,37 @@ public final class Values {
           .map(Object::getClass)
           .collect(Collectors.toSet());
 
-  private static final ClassValue<List<Field>> FIELDS =
+  /**
+   * What can be known of a record from its type alone.
+   *
+   * @param isOpen whether we may read its fields
+   * @param isFlat whether these can only hold plain values, which never change
+   */
+  private record Shape(List<Field> fields, boolean isOpen, boolean isFlat) {}
+
+  private static final ClassValue<Shape> SHAPES =
       new ClassValue<>() {
         @Override
-        protected List<Field> computeValue(Class<?> type) {
-          return Stream.of(type.getDeclaredFields())
-              .filter(field -> !Modifier.isStatic(field.getModifiers()))
-              .toList();
+        protected Shape computeValue(Class<?> type) {
+          List<Field> fields =
+              Stream.of(type.getDeclaredFields())
+                  .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                  .toList();
+          boolean isOpen = fields.stream().allMatch(field -> field.trySetAccessible());
+          return new Shape(
+              fields,
+              isOpen,
+              isOpen && fields.stream().map(Field::getType).allMatch(Values::isPlain));
         }
       };
 
   private Values() {}
+
+  private static boolean isPlain(Class<?> type) {
+    return type.isPrimitive()
+        || type.isEnum()
+        || (Scalars.contains(type) && Modifier.isFinal(type.getModifiers()));
+  }
 
   /** Returns whether neither the value nor anything in it can change; false if in doubt. */
   public static boolean isImmutable(@Nullable Object value) {
@@ -54,9 +74,9 @@ public final class Values {
     return switch (value) {
       case null -> true;
       case Object same when same == earlier -> true;
-      case Object scalar when Scalars.contains(scalar.getClass()) -> true;
       case Record record -> hasImmutableFields(record, earlier);
       case Message unused -> true;
+      case Object scalar when Scalars.contains(scalar.getClass()) -> true;
       case Collection<?> all ->
           FROZEN.contains(all.getClass()) && all.stream().allMatch(Values::isImmutable);
       case Map<?, ?> map ->
@@ -116,10 +136,13 @@ public final class Values {
   }
 
   private static boolean hasImmutableFields(Record record, @Nullable Object earlier) {
+    Shape shape = SHAPES.get(record.getClass());
+    if (shape.isFlat() || !shape.isOpen()) {
+      return shape.isFlat();
+    }
     Object twin = record.getClass().isInstance(earlier) ? earlier : null;
-    for (Field field : FIELDS.get(record.getClass())) {
-      if (!field.trySetAccessible()
-          || !isImmutable(read(field, record), twin == null ? null : read(field, twin))) {
+    for (Field field : shape.fields()) {
+      if (!isImmutable(read(field, record), twin == null ? null : read(field, twin))) {
         return false;
       }
     }
@@ -127,11 +150,14 @@ public final class Values {
   }
 
   private static boolean haveSameFields(Record one, Object other) {
-    for (Field field : FIELDS.get(one.getClass())) {
-      if (!field.trySetAccessible()) {
-        return one.equals(other);
-      }
-      if (!isSame(read(field, one), read(field, other))) {
+    Shape shape = SHAPES.get(one.getClass());
+    if (!shape.isOpen()) {
+      return one.equals(other);
+    }
+    for (Field field : shape.fields()) {
+      Object own = read(field, one);
+      Object copy = read(field, other);
+      if (!(shape.isFlat() ? Objects.equals(own, copy) : isSame(own, copy))) {
         return false;
       }
     }

@@ -103,7 +103,7 @@ public final class Engine<S, M> {
 
     context.progress().beginOwnWork();
     LocalProcess local = new LocalProcess(context);
-    keyed = new KeyedState(context.store(), newCuts(context));
+    keyed = new KeyedState(context.store(), newCuts(context), context.nonce());
     epoch = load(local, store.hasAcceptedLoss());
     startup.review(epoch.peers());
     context.status().publish(); // A process without peers has nobody to wait for, so it is up now.

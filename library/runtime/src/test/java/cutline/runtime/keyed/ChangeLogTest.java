@@ -28,7 +28,7 @@ class ChangeLogTest {
   private static final class Owner {
     final FragileStore store = new FragileStore();
     BufferedStore buffered = new BufferedStore(store);
-    KeyedState keyed = new KeyedState(buffered, new Cuts(buffered, 100, _ -> {}));
+    KeyedState keyed = new KeyedState(buffered, new Cuts(buffered, 100, _ -> {}), 1);
     Map<String, String> committed = new TreeMap<>();
     Map<String, String> current = new TreeMap<>();
 
@@ -47,7 +47,7 @@ class ChangeLogTest {
 
     void start() throws StoreException {
       buffered = new BufferedStore(store);
-      keyed = new KeyedState(buffered, new Cuts(buffered, 100, _ -> {}));
+      keyed = new KeyedState(buffered, new Cuts(buffered, 100, _ -> {}), 1);
       keyed.finishRestore();
       keyed.convertRows();
       current = new TreeMap<>(committed);
@@ -75,7 +75,9 @@ class ChangeLogTest {
 
     void assertIsAsExpected() {
       Map<String, String> found = new TreeMap<>();
-      keyed.keys().forEach(key -> found.put(key, text(keyed.get(key))));
+      keyed
+          .keys()
+          .visit("", null, cell -> found.put(cell.key(), text(keyed.get(cell.key()))) == null);
       assertThat(found).isEqualTo(current);
       assertThat(keyed.size("book")).isEqualTo(current.size());
     }
@@ -151,7 +153,7 @@ class ChangeLogTest {
     Owner process = new Owner();
     process.writeRows(2_000);
     BufferedStore failedStart = new BufferedStore(process.store);
-    new KeyedState(failedStart, new Cuts(failedStart, 16, _ -> {})).finishRestore();
+    new KeyedState(failedStart, new Cuts(failedStart, 16, _ -> {}), 1).finishRestore();
     assertThat(failedStart.isEmpty()).isTrue();
     assertThat(process.rows()).hasSize(2_000);
 
@@ -201,7 +203,15 @@ class ChangeLogTest {
   void keysThatComeAndGoLeaveNothingInTheLogOrTheHeap() throws StoreException {
     Owner process = filled(100);
     long live = process.logBytes();
-    WeakReference<String> first = new WeakReference<>(process.keyed.keys().first());
+    List<WeakReference<?>> first = new ArrayList<>();
+    process
+        .keyed
+        .keys()
+        .visit(
+            "",
+            "book 1",
+            cell ->
+                first.addAll(List.of(new WeakReference<>(cell), new WeakReference<>(cell.data()))));
     for (int key = 100; key < 3_000; key++) {
       process.set("book " + key, KILOBYTE);
       process.set("book " + (key - 100), null);
@@ -209,7 +219,7 @@ class ChangeLogTest {
       assertThat(process.logBytes()).isLessThan(live * 9 / 4 + KeyedState.MAX_BYTES);
     }
     System.gc();
-    assertThat(first.get()).isNull();
+    assertThat(first).hasSize(2).allMatch(each -> each.get() == null);
     process.start();
   }
 

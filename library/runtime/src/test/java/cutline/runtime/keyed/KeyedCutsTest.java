@@ -39,7 +39,7 @@ class KeyedCutsTest {
   KeyedCutsTest() throws Exception {}
 
   private static KeyedState load(BufferedStore store) throws Exception {
-    return new KeyedState(store, new Cuts(store, 16, _ -> {}));
+    return new KeyedState(store, new Cuts(store, 16, _ -> {}), 1);
   }
 
   private void set(int key, int value) {

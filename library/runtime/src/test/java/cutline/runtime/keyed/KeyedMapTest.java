@@ -65,7 +65,7 @@ class KeyedMapTest {
       BufferedStore store = new BufferedStore(new MemoryStore());
       CallGuard guard = new CallGuard();
       guard.admit(Thread.currentThread());
-      KeyedState state = new KeyedState(store, new Cuts(store, 16, _ -> {}));
+      KeyedState state = new KeyedState(store, new Cuts(store, 16, _ -> {}), 1);
       KeyedMaps maps = new KeyedMaps(state, new Texts(), guard);
       List.of("boo", "book!").forEach(name -> maps.map(name, String.class).put("", "neighbor"));
       return maps;

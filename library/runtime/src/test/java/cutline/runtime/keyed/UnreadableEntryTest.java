@@ -81,7 +81,7 @@ class UnreadableEntryTest {
     BufferedStore store = new BufferedStore(new MemoryStore());
     CallGuard guard = new CallGuard();
     guard.admit(Thread.currentThread());
-    maps = new KeyedMaps(new KeyedState(store, new Cuts(store, 16, _ -> {})), codec, guard);
+    maps = new KeyedMaps(new KeyedState(store, new Cuts(store, 16, _ -> {}), 1), codec, guard);
     map = maps.map("orders", String.class);
     map.put("k", "old");
     maps.apply();

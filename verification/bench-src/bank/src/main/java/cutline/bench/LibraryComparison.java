@@ -72,7 +72,7 @@ final class LibraryComparison {
             codec);
       }
     }
-    print("updates", rounds("sustained", 1, Math.ceilDiv(seconds, 3), 1), "1/s");
+    print("updates", rounds("sustained", 1, seconds, 1), "1/s");
     for (Child bank : withSnapshots) {
       var _ = bank.ask("check");
     }

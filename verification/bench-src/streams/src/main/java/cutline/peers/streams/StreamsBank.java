@@ -1,6 +1,7 @@
 package cutline.peers.streams;
 
-import cutline.api.Codec;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import cutline.bench.Encoding;
 import cutline.bench.Encoding.Mapping;
 import cutline.bench.KeyedBank;
@@ -31,6 +32,9 @@ import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.Stores;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A Kafka Streams application that keeps its accounts on the heap, and updates them exactly once.
@@ -54,8 +58,8 @@ public final class StreamsBank implements KeyedBank {
     Logger.getLogger("").setLevel(Level.SEVERE);
     Path directory = Path.of(arguments[1]).toAbsolutePath();
     Encoding<?, ?, ?> encoding = Encoding.named(arguments[2]);
-    Serde<Deposit> deposit = serde(encoding.codec(), encoding.deposit());
-    Serde<Account> account = serde(encoding.codec(), encoding.account());
+    Serde<Deposit> deposit = serde(encoding.deposit());
+    Serde<Account> account = serde(encoding.account());
     try (var broker = new SyncingBroker(directory);
         var producer =
             new KafkaProducer<>(
@@ -111,12 +115,23 @@ public final class StreamsBank implements KeyedBank {
     return builder.build();
   }
 
-  private static <R, T> Serde<R> serde(Codec<?, ?> codec, Mapping<R, T> mapping) {
+  /**
+   * Uses what a user of Kafka would, without Cutline's checks: the generated parser, or Jackson.
+   */
+  private static <R, T> Serde<R> serde(Mapping<R, T> mapping) throws ReflectiveOperationException {
+    if (!Message.class.isAssignableFrom(mapping.type())) {
+      ObjectWriter writer = JsonMapper.shared().writerFor(mapping.type());
+      ObjectReader reader = JsonMapper.shared().readerFor(mapping.type());
+      return Serdes.serdeFrom(
+          (_, value) -> writer.writeValueAsBytes(mapping.to().apply(value)),
+          (_, bytes) -> mapping.from().apply(reader.readValue(bytes)));
+    }
+    Parser<?> parser = (Parser<?>) mapping.type().getMethod("parser").invoke(null);
     return Serdes.serdeFrom(
-        (_, value) -> codec.encodeValue(mapping.to().apply(value), mapping.type()),
+        (_, value) -> ((Message) mapping.to().apply(value)).toByteArray(),
         (_, bytes) -> {
           try {
-            return mapping.from().apply(codec.decodeValue(bytes, mapping.type()));
+            return mapping.from().apply(mapping.type().cast(parser.parseFrom(bytes)));
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }

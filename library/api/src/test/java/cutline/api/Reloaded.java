@@ -1,0 +1,6 @@
+package cutline.api;
+
+import java.util.List;
+
+/** A program's class, which {@link JsonStreamsTest} loads a second time. */
+record Reloaded(List<Integer> numbers) {}

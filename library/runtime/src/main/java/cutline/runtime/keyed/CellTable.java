@@ -1,0 +1,139 @@
+package cutline.runtime.keyed;
+
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds a {@link Cell} by its key: a hash table with linear probing. It keeps the hashes in an
+ * array of their own, so a lookup or a resize touches no other cell, each of which would miss the
+ * processor's cache.
+ */
+final class CellTable {
+
+  private static final int MIN_CAPACITY = 16;
+  private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
+
+  /** Keeps a client from choosing keys that collide. Nothing but the speed depends on it. */
+  private final long seed;
+
+  /** The hash of each slot's key; 0 if the slot is free. */
+  private int[] hashes = new int[MIN_CAPACITY];
+
+  private @Nullable Cell[] cells = new Cell[MIN_CAPACITY];
+  private int size;
+
+  // A call usually asks for the same key several times.
+  private @Nullable String lastKey;
+  private @Nullable Cell lastCell;
+
+  CellTable(long seed) {
+    this.seed = seed;
+  }
+
+  int size() {
+    return size;
+  }
+
+  int capacity() {
+    return cells.length;
+  }
+
+  @Nullable Cell get(String key) {
+    if (!key.equals(lastKey)) {
+      lastKey = key;
+      lastCell = cells[slot(key)];
+    }
+    return lastCell;
+  }
+
+  /** Adds a cell for a key that has none. */
+  void add(String key, Cell cell) {
+    size++;
+    if (size > cells.length / 4 * 3) {
+      resize(2 * cells.length);
+    }
+    lastKey = key;
+    lastCell = cell;
+    place(hash(key), cell);
+  }
+
+  /** Removes a key that has a cell. */
+  void remove(String key) {
+    lastKey = null;
+    lastCell = null;
+    int free = slot(key);
+    // Moves back each of the following cells that has had to pass the slot that is now free.
+    for (int slot = wrap(free + 1); hashes[slot] != 0; slot = wrap(slot + 1)) {
+      if (wrap(slot - hashes[slot]) >= wrap(slot - free)) {
+        hashes[free] = hashes[slot];
+        cells[free] = cells[slot];
+        free = slot;
+      }
+    }
+    hashes[free] = 0;
+    cells[free] = null;
+    size--;
+    if (size < cells.length / 8 && cells.length > MIN_CAPACITY) {
+      resize(cells.length / 2);
+    }
+  }
+
+  /** Returns all cells, in an order that depends on the seed. */
+  Cell[] toArray() {
+    return Arrays.stream(cells).filter(Objects::nonNull).toArray(Cell[]::new);
+  }
+
+  /** Returns the key's slot, or a free one. */
+  private int slot(String key) {
+    int hash = hash(key);
+    int slot = wrap(hash);
+    while (hashes[slot] != 0
+        && (hashes[slot] != hash || Objects.requireNonNull(cells[slot]).compareKey(key) != 0)) {
+      slot = wrap(slot + 1);
+    }
+    return slot;
+  }
+
+  private void place(int hash, @Nullable Cell cell) {
+    int slot = wrap(hash);
+    while (hashes[slot] != 0) {
+      slot = wrap(slot + 1);
+    }
+    hashes[slot] = hash;
+    cells[slot] = cell;
+  }
+
+  private void resize(int capacity) {
+    int[] oldHashes = hashes;
+    @Nullable Cell[] oldCells = cells;
+    hashes = new int[capacity];
+    cells = new Cell[capacity];
+    for (int slot = 0; slot < oldHashes.length; slot++) {
+      if (oldHashes[slot] != 0) {
+        place(oldHashes[slot], oldCells[slot]);
+      }
+    }
+  }
+
+  private int wrap(int slot) {
+    return slot & (cells.length - 1);
+  }
+
+  /** Mixes in four characters at a time, by folding a 128-bit product. The result is never 0. */
+  int hash(String key) {
+    long hash = mix(seed ^ key.length());
+    long word = 0;
+    for (int i = 0; i < key.length(); i++) {
+      word = word << Character.SIZE | key.charAt(i);
+      if (i % 4 == 3) {
+        hash = mix(hash ^ word);
+      }
+    }
+    return (int) mix(hash ^ word) | Integer.MIN_VALUE;
+  }
+
+  private static long mix(long bits) {
+    return bits * MULTIPLIER ^ Math.unsignedMultiplyHigh(bits, MULTIPLIER);
+  }
+}
