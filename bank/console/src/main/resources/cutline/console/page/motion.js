@@ -117,23 +117,46 @@ export class Motion {
     const turn = (/** @type {Flight} */ { key }) => this.#receipts.get(key)?.seq ?? Infinity;
     for (const { queue } of state.lanes.values()) {
       const apart = Math.min(SPACING, MAX_QUEUE_LENGTH / queue.length);
-      // The rearmost place and the last receipt of the messages ahead. A message that is received earlier overtakes.
-      let [rear, lastTurn] = [Infinity, 0];
+      // A message stays behind those that were sent earlier and are also received earlier. It overtakes the others.
+      const byTurn = queue.map((flight) => ({ flight, seq: turn(flight) })).sort((a, b) => a.seq - b.seq || 0);
+      const ranks = new Map(byTurn.map(({ flight }, rank) => [flight, rank]));
+      const places = new PrefixMinimum(queue.length);
       queue.forEach((flight, index) => {
-        const { seq = Infinity, at } = this.#receipts.get(flight.key) ?? {};
-        const ahead = seq < lastTurn ? rearmost(queue.slice(0, index).filter((one) => turn(one) < seq)) : rear;
+        const at = this.#receipts.get(flight.key)?.at;
+        const rank = Number(ranks.get(flight));
+        const ahead = places.before(rank);
         const limit = flight === arriving ? 1 : Math.min(1 - apart / 2, ahead - apart);
         const roomBehind = (queue.length - 1 - index) * apart;
         const wanted = Math.max(goal(flight, at), roomBehind);
         flight.place = Math.max(flight.place, Math.min(wanted, flight.place + most, limit));
-        rear = Math.min(rear, flight.place);
-        lastTurn = Math.max(lastTurn, seq);
+        places.put(rank, flight.place);
       });
     }
   }
 }
 
-/** @param {Flight[]} flights */
-function rearmost(flights) {
-  return flights.reduce((min, { place }) => Math.min(min, place), Infinity);
+/** Finds the smallest value before an index in logarithmic time, with a Fenwick tree. */
+class PrefixMinimum {
+  #tree;
+
+  /** @param {number} size */
+  constructor(size) {
+    this.#tree = new Array(size + 1).fill(Infinity);
+  }
+
+  /** @param {number} index @param {number} value */
+  put(index, value) {
+    for (let node = index + 1; node < this.#tree.length; node += node & -node) {
+      this.#tree[node] = Math.min(this.#tree[node], value);
+    }
+  }
+
+  /** @param {number} index */
+  before(index) {
+    let min = Infinity;
+    for (let node = index; node > 0; node -= node & -node) {
+      min = Math.min(min, this.#tree[node]);
+    }
+    return min;
+  }
 }

@@ -8,6 +8,7 @@
 
 import { ApiError, explain, get } from "./api.js";
 import { CutState } from "./cut-state.js";
+import { EventWindow } from "./event-window.js";
 import { Motion } from "./motion.js";
 import { EventStream } from "./stream.js";
 
@@ -53,11 +54,9 @@ export class Player extends EventTarget {
   /** @type {((event: TraceEvent) => boolean)|undefined} recognizes the event that slow motion will skip to */
   #awaited;
   #motion = new Motion();
-  /** @type {TraceEvent[]} consecutive events, of which `#next` come before the position shown */
-  #events = [];
-  #next = 0;
-  /** Whether `#events` are all events after `json`. */
-  #whole = false;
+  #events = new EventWindow();
+  /** Whether `json` may be from a server that has been restarted since. */
+  #stale = false;
   /** @type {number|null} the position to show next, which is still being fetched; Infinity for the newest */
   #wanted = null;
   /** @type {Promise<void>|null} the request that is running; there is never more than one */
@@ -124,7 +123,12 @@ export class Player extends EventTarget {
 
   /** The latest events up to the position shown, newest last. */
   get recent() {
-    return this.#events.slice(Math.max(0, this.#next - BEFORE), this.#next);
+    return this.#events.upTo(this.seq, BEFORE);
+  }
+
+  /** The event after the position shown, if the page has it. */
+  get #next() {
+    return this.#events.next(this.seq);
   }
 
   /** @param {number|null} [at] show the state after this event; null for the newest */
@@ -153,7 +157,7 @@ export class Player extends EventTarget {
     }
     this.#until = until;
     let [time, before] = [0, this.#seenAt];
-    for (const { at, seq, type } of this.#events.slice(this.#next)) {
+    for (const { at, seq, type } of this.#events.after(this.seq)) {
       if (until !== null && seq <= until && !INVISIBLE.includes(type)) {
         time += this.#pause(at - before);
         before = at;
@@ -179,7 +183,7 @@ export class Player extends EventTarget {
 
   async step() {
     this.pause();
-    const next = this.#events[this.#next];
+    const next = this.#next;
     if (next && this.#wanted === null) {
       this.#apply(next);
       this.#settle(null);
@@ -215,7 +219,7 @@ export class Player extends EventTarget {
     this.playing = true;
     this.#until = null;
     this.#hurry = 1;
-    // Close the stream first. Otherwise, events could arrive before the state, which may or may not include them.
+    // The new stream starts at the new state. The old stream might be far behind it.
     this.#stream?.close();
     this.#stream = null;
     await this.#show(Infinity);
@@ -255,14 +259,14 @@ export class Player extends EventTarget {
     this.#motion.isLesson = this.mode === "simulation";
     const changed = !this.following && this.#advance(elapsed * this.#speed);
     // Messages move after the events, so that a message is drawn at its lane's end before it is received.
-    const next = this.#events[this.#next];
+    const next = this.#next;
     const pace = this.#pace() * this.#speed;
     this.#motion.move(this.state, elapsed, this.#isDone ? undefined : next, (at) => (at - this.clock) / pace);
     if (this.following) {
       this.clock = this.state.at;
       return;
     }
-    if (this.playing && this.#next === this.#events.length && this.#wanted === null) {
+    if (this.playing && !next && this.#wanted === null) {
       if (!this.atEnd) {
         this.#show(this.seq);
       } else if (this.slow) {
@@ -282,7 +286,7 @@ export class Player extends EventTarget {
   #advance(millis) {
     let changed = false;
     for (let left = millis; this.playing && this.#wanted === null; changed = true) {
-      const event = this.#events[this.#next];
+      const event = this.#next;
       const done = this.#isDone;
       if (!event && !done) {
         break;
@@ -314,20 +318,20 @@ export class Player extends EventTarget {
   /** Sets the clock and the messages' places after a jump. @param {CutState|null} before the replaced state, if the jump shouldn't show */
   #settle(before) {
     this.clock = this.#rest;
-    this.#motion.jump(/** @type {CutState} */ (this.state), this.clock, this.#events.slice(this.#next), before);
+    this.#motion.jump(/** @type {CutState} */ (this.state), this.clock, this.#events.after(this.seq), before);
   }
 
   /** The time to show while a simulation stands still: halfway to the next event, where messages are seen in flight. */
   get #rest() {
     const at = this.state?.at ?? 0;
-    const next = this.mode === "simulation" ? this.#events[this.#next] : undefined;
+    const next = this.mode === "simulation" ? this.#next : undefined;
     return next ? (at + next.at) / 2 : at;
   }
 
   /** How many microseconds of the log pass in a millisecond on screen. */
   #pace() {
-    const next =
-      this.#events.find(({ type }, index) => index >= this.#next && !INVISIBLE.includes(type)) ?? this.#events.at(-1);
+    const ahead = this.#events.after(this.seq);
+    const next = ahead.find(({ type }) => !INVISIBLE.includes(type)) ?? ahead.at(-1) ?? this.state;
     const gap = Math.max(1, (next?.at ?? 0) - this.#seenAt);
     return (gap / this.#pause(gap)) * this.#hurry;
   }
@@ -354,23 +358,19 @@ export class Player extends EventTarget {
   /** Shows a position if its state can be computed from the events that are already here. @param {number} seq */
   #jump(seq) {
     const { json } = this;
-    const next = json === null ? -1 : seq - json.seq;
-    const ahead = next < this.#events.length || seq === this.last;
-    if (
-      json === null ||
-      !this.#whole ||
-      next < 0 ||
-      next > this.#events.length ||
-      !ahead ||
-      this.#events.slice(0, next).some(isOpaque)
-    ) {
+    if (json === null || this.#stale) {
+      return false;
+    }
+    const events = this.#events.after(json.seq);
+    const past = events.filter((event) => event.seq <= seq);
+    const ahead = past.length < events.length || seq === this.last;
+    if (json.seq + past.length !== seq || !ahead || past.some(isOpaque)) {
       return false;
     }
     this.#wanted = null;
-    this.#next = next;
     const before = this.following || this.seq === seq ? this.state : null;
     this.state = new CutState(json, this.lost);
-    for (const event of this.#events.slice(0, next)) {
+    for (const event of past) {
       this.state.apply(event);
     }
     this.#settle(before);
@@ -393,8 +393,8 @@ export class Player extends EventTarget {
       this.last = this.json?.run === json.run ? Math.max(json.last, this.last) : json.last;
       this.first = json.first;
       this.json = json;
-      this.#events = json.events;
-      this.#whole = true;
+      this.#events = new EventWindow(json.events);
+      this.#stale = false;
       if (this.#wanted === seq && seq > json.last) {
         this.#wanted = this.last = json.seq + json.events.length;
       }
@@ -440,7 +440,8 @@ export class Player extends EventTarget {
 
   /** Finds out whether a simulation's time is counted in ticks, and how long the usual gap between its events is. */
   #measure() {
-    const times = [...new Set(this.#events.filter(({ type }) => !INVISIBLE.includes(type)).map(({ at }) => at))];
+    const { events } = /** @type {StateJson} */ (this.json);
+    const times = [...new Set(events.filter(({ type }) => !INVISIBLE.includes(type)).map(({ at }) => at))];
     const gaps = times.slice(1).map((at, index) => at - /** @type {number} */ (times[index]));
     this.ticks = this.mode === "simulation" && times.every((at) => at % 1_000 === 0);
     this.#usualGap =
@@ -452,13 +453,12 @@ export class Player extends EventTarget {
     const state = /** @type {CutState} */ (this.state);
     this.#motion.play(event, state);
     state.apply(event);
-    this.#next++;
     if (!INVISIBLE.includes(event.type)) {
       this.#seenAt = event.at;
     }
     this.#fire("event", event);
     // A restore consists of one event for each branch. Only after the last of them is the money in flight known again.
-    if (isOpaque(event) && !this.following && this.#events[this.#next]?.type !== "restore") {
+    if (isOpaque(event) && !this.following && this.#next?.type !== "restore") {
       this.#show(event.seq);
     }
   }
@@ -481,7 +481,7 @@ export class Player extends EventTarget {
 
   async #resync() {
     this.#stream = null;
-    this.#whole = false;
+    this.#stale = true;
     if (this.following) {
       await this.follow();
     } else {
@@ -492,25 +492,22 @@ export class Player extends EventTarget {
 
   /** @param {import("./types.js").Batch} batch */
   #batch(batch) {
-    this.last = batch.seq;
+    this.last = Math.max(this.last, batch.seq);
     this.#lastAt = batch.at;
     if (this.following && this.state && this.#wanted === null) {
-      this.#events.push(...batch.events);
-      if (batch.state) {
-        this.#whole = false;
-        const before = this.state;
+      const before = this.state;
+      const events = batch.events.filter(({ seq }) => seq > before.seq);
+      this.#events.add(events);
+      if (batch.state && batch.seq > before.seq) {
         this.state = new CutState(batch.state, this.lost);
-        this.#next = this.#events.length;
         this.#settle(before);
-        batch.events.forEach((event) => this.#fire("event", event));
-      } else {
-        batch.events.forEach((event) => this.#apply(event));
+        events.forEach((event) => this.#fire("event", event));
       }
-      if (this.#events.length > 2 * AFTER) {
-        this.#whole = false;
-        this.#next -= this.#events.splice(0, AFTER).length;
+      while (this.#next && this.seq < batch.seq) {
+        this.#apply(this.#next);
       }
-      if (batch.events.some(isOpaque) || !this.state.known || this.#mustRecheck(this.state)) {
+      this.#events.trim(2 * AFTER);
+      if (this.seq < batch.seq || events.some(isOpaque) || !this.state.known || this.#mustRecheck(this.state)) {
         this.follow();
       }
     } else if (this.slow) {
@@ -520,11 +517,9 @@ export class Player extends EventTarget {
   }
 
   /** Keeps new events for slow motion. Events that don't fit are fetched when their turn comes. @param {import("./types.js").Batch} batch */
-  #queue({ after, events, state }) {
-    const fits = after === (this.#events.at(-1)?.seq ?? this.seq) && this.#events.length < 2 * AFTER;
-    if (fits && !state) {
-      this.#events.push(...events);
-      this.#motion.expect(events);
+  #queue({ events, state }) {
+    if (!state && this.#events.size < 3 * AFTER) {
+      this.#motion.expect(this.#events.add(events));
     }
     const awaited = this.#awaited && events.find(this.#awaited);
     if (awaited) {
