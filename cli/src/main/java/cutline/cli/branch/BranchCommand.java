@@ -88,6 +88,9 @@ public final class BranchCommand implements Callable<Integer> {
       description = "Number the transfers and keep a ledger for an audit.")
   private boolean ledger;
 
+  @Option(names = "--paused", hidden = true, description = "Resume with transfers paused.")
+  private boolean paused;
+
   @Mixin private LogOptions logOptions = new LogOptions();
   @Mixin private StoreOptions storeOptions = new StoreOptions();
   @Mixin private TransportOptions transportOptions = new TransportOptions();
@@ -133,7 +136,7 @@ public final class BranchCommand implements Callable<Integer> {
                   eventLog),
               !quiet,
               ledger);
-      try (Branch branch = Branch.start(name, environment);
+      try (Branch branch = Branch.start(name, environment, paused);
           Network.Server _ = listening.serve(branch.acceptor())) {
         run(branch, protocol.at("" + listening.number()) + reach(address), log::line, shutdown);
         return ExitCode.OK;

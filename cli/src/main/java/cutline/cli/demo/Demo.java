@@ -11,6 +11,7 @@ import cutline.cli.terminal.Colors;
 import cutline.cli.terminal.Prompt;
 import cutline.cli.text.Formats;
 import cutline.console.log.Notice;
+import cutline.console.log.SnapshotRequest;
 import cutline.console.log.WatchedLog;
 import cutline.operations.remote.BankCommands;
 import cutline.operations.remote.CommandText;
@@ -155,6 +156,11 @@ final class Demo implements BankCommands.Listener {
           colors.faint(
               snapshots.stream().map(DemoText::progress).collect(Collectors.joining("\n"))));
     }
+  }
+
+  @Override
+  public void overdue(List<SnapshotRequest> requests) {
+    log.overdue(requests);
   }
 
   @Override

@@ -77,11 +77,11 @@ public final class SnapshotText {
   }
 
   private static String incomplete(SnapshotResult<BranchState, Transfer> snapshot) {
-    return "Snapshot %s%s: %s. No total."
+    String reason = String.valueOf(snapshot.reason());
+    return "Snapshot %s%s. No total."
         .formatted(
             snapshot.id() == null ? "" : snapshot.id() + "  ",
-            snapshot.status(),
-            snapshot.reason());
+            reason.startsWith(BankSnapshot.CANCELED) ? reason : snapshot.status() + ": " + reason);
   }
 
   private static String verdict(BankSnapshot snapshot) {

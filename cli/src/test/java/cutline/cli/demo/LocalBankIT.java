@@ -1,10 +1,13 @@
 package cutline.cli.demo;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import cutline.bank.config.BankDefinition;
+import cutline.bank.controller.BankConnection;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
@@ -12,8 +15,10 @@ import cutline.cli.testing.Program;
 import cutline.cli.testing.SocketBank;
 import cutline.console.log.Command;
 import cutline.console.log.Notice;
+import cutline.console.log.SnapshotRequest;
 import cutline.operations.RunningBanks;
 import cutline.operations.remote.BankCommands;
+import cutline.operations.remote.BankConnector;
 import cutline.operations.remote.CommandText;
 import cutline.operations.supervisor.LocalBank;
 import cutline.operations.supervisor.MergedBranchLogs;
@@ -32,6 +37,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -49,6 +55,7 @@ class LocalBankIT implements BankCommands.Listener {
 
   private final List<Event> events = Collections.synchronizedList(new ArrayList<>());
   private final Queue<String> notices = new ConcurrentLinkedQueue<>();
+  private volatile List<SnapshotRequest> overdue = List.of();
 
   /** Maps each finished snapshot to the members that delayed it. */
   private final Map<BankSnapshot, Set<String>> taken = new ConcurrentHashMap<>();
@@ -59,7 +66,15 @@ class LocalBankIT implements BankCommands.Listener {
   }
 
   @Override
+  public void overdue(List<SnapshotRequest> requests) {
+    overdue = requests;
+  }
+
+  @Override
   public void ended(BankSnapshot snapshot, Set<String> waitedFor) {
+    if (snapshot.snapshot().id() == null) {
+      return;
+    }
     SocketBank.assertExact(snapshot);
     taken.put(snapshot, waitedFor);
   }
@@ -140,6 +155,62 @@ class LocalBankIT implements BankCommands.Listener {
                   .anyMatch(line -> line.matches("[AB] stopped unexpectedly" + " \\(signal 9\\)")));
     }
     assertThat(ProcessHandle.current().children()).isEmpty();
+  }
+
+  @Test
+  void aBranchThatRestartsInAPausedBankPaysNobody() throws Exception {
+    BankDefinition definition = BankDefinition.ofBranches(2_000, LocalBank.members(2), BUSY);
+    try (LocalBank bank = new LocalBank(definition, Program.command(), List.of(), _ -> {}, false);
+        Supervisor supervisor = new Supervisor(bank, SocketBank.TIMEOUT, this)) {
+      bank.initBranches();
+      for (String line : List.of("p", "k B", "r B")) {
+        type(supervisor.commands(), line);
+      }
+      try (BankConnection connection = bank.connect(SocketBank.TIMEOUT)) {
+        assertThat(sentByB(connection)).isZero();
+        type(supervisor.commands(), "p");
+        await().atMost(SocketBank.TIMEOUT).pollInSameThread().until(() -> sentByB(connection) > 0);
+      }
+    }
+  }
+
+  @Test
+  void aRequestToABranchThatDiesBeforeItAnswersIsReportedAsWaiting() throws Exception {
+    BankDefinition definition = BankDefinition.ofBranches(1_000, LocalBank.members(1), BUSY);
+    try (LocalBank bank = new LocalBank(definition, Program.command(), List.of(), _ -> {}, false)) {
+      bank.initBranches();
+      BankConnector killing =
+          new BankConnector() {
+            @Override
+            public BankConnection connect(Duration timeout) {
+              assertThatCode(() -> bank.kill("A")).doesNotThrowAnyException();
+              return bank.connect(timeout);
+            }
+
+            @Override
+            public BankConnection connectPresent(Duration timeout) {
+              return bank.connectPresent(timeout);
+            }
+
+            @Override
+            public SequencedMap<String, String> absent() {
+              return bank.absent();
+            }
+          };
+      try (var commands =
+          new BankCommands(definition.address(), killing, null, Duration.ofDays(1), this)) {
+        type(commands, "s");
+        await().atMost(SocketBank.TIMEOUT).until(() -> !overdue.isEmpty());
+        assertThat(overdue).containsExactly(new SnapshotRequest("A", null, false));
+        assertThat(notices).containsExactly("The snapshot is waiting for A (killed)");
+        type(commands, "c");
+        await().atMost(SocketBank.TIMEOUT).until(() -> overdue.isEmpty());
+      }
+    }
+  }
+
+  private static long sentByB(BankConnection connection) throws InterruptedException {
+    return requireNonNull(connection.statuses(SocketBank.TIMEOUT, false).get("B")).getSent();
   }
 
   /**

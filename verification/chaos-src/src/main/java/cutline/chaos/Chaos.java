@@ -223,7 +223,7 @@ final class Chaos implements AutoCloseable {
         for (int kill = 0; kill < fault.kind().kills(); kill++) {
           kill(branch, allKills);
           Thread.sleep(fault.lasting());
-          bank.start(branch);
+          bank.start(branch, false);
           Thread.sleep(fault.lasting());
         }
         bank.awaitStart(branch);

@@ -28,7 +28,7 @@ public record NaiveSum(
   /**
    * Simulates asking one process after another for its balance, from the time {@code from} to the
    * time {@code to}. {@code state} must be the state before {@code events}, and this method changes
-   * it. Returns {@code null} if a balance is unknown.
+   * it. Returns {@code null} if a balance is unknown, or a process is down when it is asked.
    */
   static @Nullable NaiveSum of(
       LogState state, List<Event> events, long from, long to, @Nullable Long expected) {
@@ -47,7 +47,7 @@ public record NaiveSum(
     BigInteger sum = BigInteger.ZERO;
     for (String process : processes) {
       Long balance = state.balances().get(process);
-      if (balance == null) {
+      if (balance == null || state.isDown(process)) {
         return null;
       }
       answers.add(

@@ -16,9 +16,12 @@ import org.jspecify.annotations.Nullable;
 /** Follows the newest snapshots in a log, with one {@link SnapshotTrack} for each. */
 final class SnapshotHistory {
 
-  private static final int MAX_SNAPSHOTS = 1_000;
   private static final int MAX_EARLY = 256;
 
+  /** How many overlapping snapshots a saved log may leave out, so as not to end inside one. */
+  private static final int MAX_UNSAVED = 8;
+
+  private final int limit;
   private final LogShape shape;
   private final @Nullable Instant logStart;
   private final LinkedHashMap<String, SnapshotTrack> tracks = new LinkedHashMap<>();
@@ -30,7 +33,8 @@ final class SnapshotHistory {
   /** The results that have overtaken all events of their snapshots, by id. */
   private final LinkedHashMap<String, BankSnapshot> early = new LinkedHashMap<>();
 
-  SnapshotHistory(LogShape shape, @Nullable Instant logStart) {
+  SnapshotHistory(LogShape shape, @Nullable Instant logStart, int limit) {
+    this.limit = limit;
     this.shape = shape;
     this.logStart = logStart;
   }
@@ -78,7 +82,7 @@ final class SnapshotHistory {
       gaps.values().forEach(track::apply);
       tracks.put(snapshot, track);
     }
-    if (tracks.size() > MAX_SNAPSHOTS) {
+    if (tracks.size() > limit) {
       tracks.pollFirstEntry();
     }
   }
@@ -90,7 +94,7 @@ final class SnapshotHistory {
     if (track == null) {
       early.put(id, decision);
     } else if (track.decision == null) {
-      track.decision = decision;
+      track.decide(decision);
     }
     if (early.size() > MAX_EARLY) {
       early.pollFirstEntry();
@@ -109,6 +113,21 @@ final class SnapshotHistory {
         .filter(track -> track.equals(begun.getLast()) || !track.hasEnded(seq))
         .flatMap(track -> track.recordedParts(seq).stream())
         .toList();
+  }
+
+  /**
+   * Returns the last event that is outside the newest snapshots, or {@code last} if they overlap
+   * too much to have one.
+   */
+  long beforeRunning(long last) {
+    long end = last;
+    for (SnapshotTrack track : last(MAX_UNSAVED + 1).reversed()) {
+      if (!track.isRunning() && track.last() <= end) {
+        return end;
+      }
+      end = track.first() - 1;
+    }
+    return tracks.size() > MAX_UNSAVED ? last : end;
   }
 
   @Nullable SnapshotTrack get(String id) {

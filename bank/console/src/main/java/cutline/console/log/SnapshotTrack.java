@@ -106,6 +106,18 @@ public final class SnapshotTrack {
   /** The result that the initiator reported, if any. It can arrive before the events. */
   @Nullable BankSnapshot decision;
 
+  /** Whether a user has canceled the snapshot. The bank's result says so only seconds later. */
+  boolean isCanceled;
+
+  /**
+   * Whether the snapshot has ended without a total. A branch that restarts may still record for it,
+   * which must not change what the user has seen.
+   */
+  private boolean isGivenUp;
+
+  /** The duration that the snapshot had when it ended, in microseconds; {@code null} until then. */
+  private @Nullable Long duration;
+
   @Nullable NaiveSum naive;
   @Nullable Verdict verdict;
 
@@ -126,7 +138,22 @@ public final class SnapshotTrack {
     shape.processes().names().forEach(process -> parts.put(process, new Part(process)));
   }
 
+  void decide(BankSnapshot result) {
+    decision = result;
+    isGivenUp |= !isComplete();
+    settleDuration();
+  }
+
+  private void settleDuration() {
+    if (!status().equals("UNDECIDED")) {
+      duration = durationMicros();
+    }
+  }
+
   void apply(Event event) {
+    if (isGivenUp) {
+      return;
+    }
     String process = event.process();
     Part part = parts.computeIfAbsent(process, Part::new);
     long seq = event.seq();
@@ -155,6 +182,7 @@ public final class SnapshotTrack {
       case EventDetails.Abort(String _, String reason) -> {
         part.aborted = requireNonNullElse(part.aborted, event.at());
         part.endSeq = Math.min(part.endSeq, seq);
+        isGivenUp = process.equals(initiator);
         if (abort == null) {
           abort = reason == null ? process + " abandoned the snapshot" : reason;
         }
@@ -170,6 +198,20 @@ public final class SnapshotTrack {
       default -> {}
     }
     last = seq;
+    settleDuration();
+  }
+
+  /** Returns whether the snapshot's last events are still to come, with no branch down. */
+  boolean isRunning() {
+    return isOpen()
+        && !isGivenUp
+        && parts.values().stream()
+            .allMatch(part -> part.endSeq == Long.MAX_VALUE && !down.contains(part.process));
+  }
+
+  @JsonIgnore
+  public boolean isGivenUp() {
+    return isGivenUp;
   }
 
   boolean isOpen() {
@@ -273,7 +315,7 @@ public final class SnapshotTrack {
     if (decision != null) {
       return decision.snapshot().reason();
     }
-    return isWhole() ? null : abort;
+    return isWhole() || abort == null ? null : isCanceled ? BankSnapshot.CANCELED : abort;
   }
 
   /** Returns whether the snapshot has finished, but the log lacks some of its events. */
@@ -378,8 +420,13 @@ public final class SnapshotTrack {
 
   @JsonProperty
   public long durationMicros() {
+    if (duration != null) {
+      return duration;
+    }
+    LongStream aborts =
+        parts.values().stream().mapToLong(part -> requireNonNullElse(part.aborted, 0L));
     return decision == null
-        ? Math.max(0, completions().max().orElse(0) - firstRecord())
+        ? Math.max(0, LongStream.concat(completions(), aborts).max().orElse(0) - firstRecord())
         : decision.took().toNanos() / 1_000;
   }
 

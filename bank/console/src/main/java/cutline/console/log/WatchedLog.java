@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -22,6 +23,9 @@ public final class WatchedLog {
 
   /** Approximately how many events a live log keeps before it drops the oldest. */
   public static final int MAX_EVENTS = 100_000;
+
+  /** How many snapshots a live log keeps. */
+  private static final int MAX_SNAPSHOTS = 1_000;
 
   public static final int MAX_IN_BATCH = 20_000;
 
@@ -53,20 +57,21 @@ public final class WatchedLog {
   private final SnapshotHistory snapshots;
   private final Deque<Signal> signals = new ArrayDeque<>();
   private long lastSignal;
+  private List<SnapshotRequest> overdue = List.of();
 
   private volatile CommandHandler commands = CommandHandler.NONE;
   private volatile boolean brokenOff;
   private @Nullable EventLog unverified;
 
-  private WatchedLog(LogInfo info, LogShape shape, int mostEvents) {
+  private WatchedLog(LogInfo info, LogShape shape, int mostEvents, int mostSnapshots) {
     this.info = info;
     this.shape = shape;
     this.history = new EventHistory(shape, mostEvents);
-    this.snapshots = new SnapshotHistory(shape, info.startedAt());
+    this.snapshots = new SnapshotHistory(shape, info.startedAt(), mostSnapshots);
   }
 
   public static WatchedLog live(LogInfo info, LogShape shape) {
-    return new WatchedLog(info, shape, MAX_EVENTS);
+    return new WatchedLog(info, shape, MAX_EVENTS, MAX_SNAPSHOTS);
   }
 
   /** Creates a complete log, and renumbers its events from 1. */
@@ -80,7 +85,7 @@ public final class WatchedLog {
               : new Event(seq, event.at(), event.process(), event.clock(), event.details()));
     }
     EventLog whole = new EventLog(log.header(), numbered);
-    WatchedLog watched = new WatchedLog(info, shape, Integer.MAX_VALUE);
+    WatchedLog watched = new WatchedLog(info, shape, Integer.MAX_VALUE, Integer.MAX_VALUE);
     whole.events().forEach(watched::add);
     watched.unverified = whole;
     return watched;
@@ -126,7 +131,38 @@ public final class WatchedLog {
     SnapshotTrack track = snapshots.decided(decision);
     if (track != null) {
       signal(new Signal("snapshot", track));
+    } else if (!decision.snapshot().isComplete()) {
+      // The page has nothing else to show, so the previous snapshot would look like the answer.
+      notice(new Notice("No snapshot: " + decision.snapshot().reason(), null, false, Map.of()));
     }
+  }
+
+  /** Replaces the requests whose users are still waiting for a snapshot. */
+  public synchronized void overdue(List<SnapshotRequest> requests) {
+    overdue = requests;
+    for (SnapshotRequest request : requests) {
+      SnapshotTrack track = snapshots.get(String.valueOf(request.id()));
+      if (track != null) {
+        track.isCanceled |= request.isCanceled();
+      }
+    }
+  }
+
+  /** Returns the initiators of the overdue requests whose snapshots aren't in the log. */
+  public synchronized List<String> awaitedInitiators() {
+    return overdue.stream()
+        .filter(request -> snapshots.get(String.valueOf(request.id())) == null)
+        .map(SnapshotRequest::initiator)
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Returns the number of the last event to save. A live log often ends inside a snapshot, which
+   * would look incomplete in the file, so the file ends before it.
+   */
+  public synchronized long lastToSave() {
+    return info.mode() == LogInfo.Mode.LIVE ? snapshots.beforeRunning(last()) : last();
   }
 
   public synchronized void notice(Notice notice) {

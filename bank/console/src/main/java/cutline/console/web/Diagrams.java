@@ -1,6 +1,7 @@
 package cutline.console.web;
 
 import cutline.console.log.LogInfo;
+import cutline.console.log.SnapshotTrack;
 import cutline.console.log.WatchedLog;
 import cutline.trace.EventLog;
 import cutline.trace.LogVerifier;
@@ -47,27 +48,33 @@ final class Diagrams {
    * line through only some of the recorded states would be wrong.
    */
   SpaceTimeDiagram draw(@Nullable String around, @Nullable String straight) {
-    long to = log.last();
+    long end = log.last();
+    long to = end;
     long from = to - NEWEST_EVENTS + 1;
     if (around != null) {
       Range cut = log.snapshot(around, snapshot -> new Range(snapshot.first(), snapshot.last()));
       if (cut == null) {
         throw new NotFoundResponse(LogApi.NO_SNAPSHOT);
       }
-      to = Math.min(to, cut.last() + AROUND);
+      // A branch that restarts may still record for a snapshot that was given up. That is no part
+      // of its cut, so the diagram ends with the snapshot.
+      if (Boolean.TRUE.equals(log.snapshot(around, SnapshotTrack::isGivenUp))) {
+        end = cut.last();
+      }
+      to = Math.min(end, cut.last() + AROUND);
       from = Math.max(cut.first() - AROUND, log.first());
       from = cut.first() < from || to - from >= MAX_AROUND ? to + 1 : from;
     }
     from = Math.max(from, log.first());
     return SpaceTimeDiagram.of(
-        verify(from, to), from, to, straight, log.info().mode() == LogInfo.Mode.SIMULATION);
+        verify(from, to, end), from, to, straight, log.info().mode() == LogInfo.Mode.SIMULATION);
   }
 
-  private LogVerifier verify(long from, long to) {
+  private LogVerifier verify(long from, long to, long end) {
     Range range =
         new Range(
             Math.max(1, (from - MARGIN) / STEP * STEP),
-            Math.min(log.last(), Math.ceilDiv(to + MARGIN, STEP) * STEP));
+            Math.min(end, Math.ceilDiv(to + MARGIN, STEP) * STEP));
     if (verified == null || !verified.range().equals(range)) {
       EventLog events = new EventLog(log.shape().header(), log.between(range.first, range.last));
       verified = new Verified(range, LogVerifier.of(events));

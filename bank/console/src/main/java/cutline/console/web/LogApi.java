@@ -48,6 +48,7 @@ final class LogApi {
     routes.get("/api/state", this::state);
     routes.get("/api/log", this::events);
     routes.get("/api/snapshots", this::snapshots);
+    routes.get("/api/awaited", request -> request.json(logs.of(request).awaitedInitiators()));
     routes.get("/api/diagram", this::diagram);
     routes.get("/api/export", this::export);
   }
@@ -135,7 +136,8 @@ final class LogApi {
     SpaceTimeDiagram diagram =
         new Diagrams(logs.of(request)).draw(request.queryParam("around"), straight);
     if (straight != null && diagram.straight() == null) {
-      throw new NotFoundResponse("There is no snapshot %s near these events.".formatted(straight));
+      throw new NotFoundResponse(
+          "There is no whole cut of snapshot %s near these events.".formatted(straight));
     }
     request.json(diagram);
   }
@@ -147,7 +149,7 @@ final class LogApi {
           "%d exports are already running (the maximum).".formatted(MAX_EXPORTS));
     }
     try {
-      EventLog events = between(log, log.first(), log.last());
+      EventLog events = log.read(() -> between(log, log.first(), log.lastToSave()));
       String format = request.queryParam("format");
       String text =
           switch (format) {

@@ -46,8 +46,6 @@ public final class StaticSiteExport {
   /** How many ticks later a delayed message arrives. */
   private static final int DELAY = 3;
 
-  private static final int MAX_SNAPSHOTS = 60;
-
   /** After this many events, another state is stored, so that the page needn't compute it. */
   private static final int STATE_INTERVAL = 1_000;
 
@@ -134,8 +132,8 @@ public final class StaticSiteExport {
 
   private static LogAnswers answers(WatchedLogs.Entry entry, @Nullable SimulationAnswer run) {
     WatchedLog log = entry.log();
-    List<Event> events = log.between(1, log.last());
-    List<SnapshotTrack> snapshots = log.snapshots(MAX_SNAPSHOTS, List::copyOf);
+    List<Event> events = log.after(0, Integer.MAX_VALUE, _ -> true);
+    List<SnapshotTrack> snapshots = log.snapshots(Integer.MAX_VALUE, List::copyOf);
     Map<String, SpaceTimeDiagram> diagrams = new LinkedHashMap<>();
     Diagrams drawing = new Diagrams(log);
     diagrams.put("/", drawing.draw(null, null));

@@ -33,6 +33,10 @@ export class App extends EventTarget {
   runs = new Map();
   /** @type {Snapshot[]} the log's latest snapshots, newest last */
   snapshots = [];
+  /** @type {string[]} the branches that were asked for a snapshot, but haven't started it */
+  awaited = [];
+  /** Whether the user has straightened the cut. */
+  straight = false;
   /** @type {string|null} the id of the snapshot that the user chose; null to show the newest */
   pinned = null;
   /** @type {string|undefined} the id of the snapshot that the user has cleared from the picture */
@@ -78,6 +82,8 @@ export class App extends EventTarget {
     this.cleared = undefined;
     this.naive = null;
     this.snapshots = [];
+    this.awaited = [];
+    this.straight = false;
     this.dispatchEvent(new CustomEvent("player"));
   }
 
@@ -103,8 +109,11 @@ export class App extends EventTarget {
   /** @returns {Promise<boolean>} whether it succeeded */
   async refreshSnapshots() {
     const { player } = this;
-    /** @type {Snapshot[]|null} */
-    const snapshots = await get("/api/snapshots", { log: player.log, limit: MAX_SNAPSHOTS }).catch(() => null);
+    /** @type {[Snapshot[]|null, string[]]} */
+    const [snapshots, awaited] = await Promise.all([
+      get("/api/snapshots", { log: player.log, limit: MAX_SNAPSHOTS }).catch(() => null),
+      player.mode === "live" ? get("/api/awaited", { log: player.log }).catch(() => []) : [],
+    ]);
     const shown = this.pinned ?? player.state?.newest?.id;
     if (shown && snapshots?.length === MAX_SNAPSHOTS && !snapshots.some(({ id }) => id === shown)) {
       snapshots.unshift(...(await get("/api/snapshots", { log: player.log, id: shown }).catch(() => [])));
@@ -114,7 +123,9 @@ export class App extends EventTarget {
     if (done) {
       const news = (/** @type {Snapshot[]} */ all) =>
         all.map((one) => [one.id, one.status, one.last, one.durationMicros, one.reason, one.waitingFor]).join();
-      const isNew = snapshots.length === 0 || news(snapshots) !== news(this.snapshots);
+      const isNew =
+        snapshots.length === 0 || news(snapshots) !== news(this.snapshots) || `${awaited}` !== `${this.awaited}`;
+      this.awaited = awaited;
       this.snapshots = snapshots;
       this.pinned = snapshots.some(({ id }) => id === this.pinned) ? this.pinned : null;
       if (isNew) {
@@ -153,10 +164,18 @@ export class App extends EventTarget {
     return result ? Recording.of(result, logged?.step) : logged;
   }
 
-  /** The recording, unless the user has cleared it or the bank has been restored since. */
+  /** Whether the user waits for a snapshot that hasn't started, so that an older one would look like the answer. */
+  get isWaiting() {
+    return this.awaited.length > 0 && this.pinned === null && (this.player.following || this.player.slow);
+  }
+
+  /** The recording, unless the user has cleared it or waits for another, or the bank has been restored since. */
   get pictured() {
     const { recording, cleared, player } = this;
-    return recording && recording.id !== cleared && recording.first > Number(player.state?.restoredAt)
+    return recording &&
+      !this.isWaiting &&
+      recording.id !== cleared &&
+      recording.first > Number(player.state?.restoredAt)
       ? recording
       : undefined;
   }
@@ -245,7 +264,7 @@ export class App extends EventTarget {
     const box = /** @type {HTMLElement} */ (document.getElementById("notices"));
     const line = h("p", { class: tone }, text);
     box.append(line);
-    while (box.childElementCount > 4) {
+    while (box.childElementCount > 3) {
       box.firstElementChild?.remove();
     }
     setTimeout(() => line.remove(), NOTICE_DURATION);

@@ -34,7 +34,7 @@ function pictures() {
 function picture() {
   const shown = pictures();
   const zoom = document.body.currentCSSZoom ?? 1;
-  const place = (/** @type {Element} */ one) => {
+  const place = (/** @type {Element|Range} */ one) => {
     const { x, y, width, height } = one.getBoundingClientRect();
     return { x: x / zoom, y: y / zoom, width: width / zoom, height: height / zoom };
   };
@@ -58,8 +58,10 @@ function picture() {
       const inside = place(one);
       all.append(s("svg", frame, set(styled(one), { x: inside.x - frame.x, y: inside.y - frame.y })));
     } else if (one.childElementCount === 0 && one.textContent && one.checkVisibility({ visibilityProperty: true })) {
-      const { x, y, height } = place(one);
-      all.append(styled(one, s("text", { x, y: y + height * 0.75 }, one.textContent)));
+      for (const line of lines(one)) {
+        const { x, y, height } = place(line);
+        all.append(styled(one, s("text", { x, y: y + height * 0.8 }, line.toString())));
+      }
     }
   }
   const url = URL.createObjectURL(
@@ -67,6 +69,23 @@ function picture() {
   );
   download(url, "cutline.svg");
   setTimeout(() => URL.revokeObjectURL(url), 10_000);
+}
+
+/** Splits an element's text where the screen breaks it, because SVG breaks no lines. @param {Element} element */
+function lines(element) {
+  element.normalize();
+  const text = /** @type {Text} */ (element.firstChild);
+  /** @type {Map<number, Range>} */
+  const found = new Map();
+  for (const { 0: letters, index } of text.data.matchAll(/\S+/g)) {
+    const word = new Range();
+    word.setStart(text, index);
+    word.setEnd(text, index + letters.length);
+    const { top } = word.getBoundingClientRect();
+    found.set(top, found.get(top) ?? word);
+    found.get(top)?.setEnd(text, word.endOffset);
+  }
+  return found.values();
 }
 
 /** Copies an element and its styles. @param {Element} from @param {Element} [to] */
@@ -113,7 +132,8 @@ export function linkTo(app) {
     info?.mode === "simulation"
       ? { lesson: info.lesson, scenario: info.scenario, seed: info.seed, ...Object.fromEntries(changes) }
       : { log: player.log === "main" ? null : player.log };
-  return new URL(address(location.pathname, { ...query, t, snapshot: app.pinned }) + location.hash, location.href).href;
+  const view = { t, snapshot: app.pinned, straight: app.straight ? 1 : null };
+  return new URL(address(location.pathname, { ...query, ...view }) + location.hash, location.href).href;
 }
 
 /** @param {App} app */
@@ -133,6 +153,7 @@ export async function openLink(app) {
   const query = new URLSearchParams(location.search);
   await openLog(app, query);
   app.pinned = query.get("snapshot");
+  app.straight = query.has("straight");
 }
 
 /** @param {App} app @param {URLSearchParams} query */

@@ -145,9 +145,10 @@ class BankScreen extends HTMLElement {
     this.#showSnapshot(state);
     // This is about the bank as it is now, even if the picture shows its past.
     const { id, waitingFor = [] } = app.snapshots.at(-1) ?? {};
-    this.#waiting.hidden = app.player.mode !== "live" || waitingFor.length === 0;
+    const [name, awaited] = app.awaited.length > 0 ? ["The snapshot", app.awaited] : [`Snapshot ${id}`, waitingFor];
+    this.#waiting.hidden = app.player.mode !== "live" || awaited.length === 0;
     this.#cancel.hidden = !app.may("cancel");
-    setText(this.#wait, `Snapshot ${id} is waiting for ${listed(waitingFor)}.`);
+    setText(this.#wait, `${name} is waiting for ${listed(awaited)}.`);
     setText(this.#why, (app.player.leisurely && pictured?.step?.sentence) || "");
     if (this.#pause) {
       this.#pause.data = paused ? "Resume transfers" : "Pause transfers";

@@ -1,7 +1,7 @@
 /** Shows sums: the money in the bank, which never changes, and what the last snapshot and the last naive sum found. */
 
 import { h, setText } from "./dom.js";
-import { dollars, miss } from "./format.js";
+import { dollars, listed, miss } from "./format.js";
 import { verdict } from "./verdict.js";
 
 /** @typedef {{box: HTMLElement, name: HTMLElement, sum: HTMLElement, verdict: HTMLElement}} Figure */
@@ -39,7 +39,7 @@ export class ConservationBar extends HTMLElement {
   }
 
   /** @param {import("./app.js").App} app */
-  show({ player, recording: chosen, result, naive }) {
+  show({ player, recording: chosen, result, naive, awaited, isWaiting }) {
     const state = /** @type {import("./cut-state.js").CutState} */ (player.state);
     const { total, expected, uncertain, balanceTotal: held, inFlightTotal: moving } = state;
     setText(this.#balances.sum, dollars(held));
@@ -56,9 +56,11 @@ export class ConservationBar extends HTMLElement {
     this.#moving.style.flexGrow = String(moving / all);
     this.#missing.style.flexGrow = String(Math.max(0, (expected ?? 0) - (total ?? Infinity)) / all);
     const recording = state.newest?.running ? state.newest : chosen;
-    this.#snapshot.box.hidden = !recording;
-    setText(this.#snapshot.name, `snapshot ${recording?.id}`);
-    if (result && !recording?.running) {
+    this.#snapshot.box.hidden = !recording && !isWaiting;
+    setText(this.#snapshot.name, isWaiting ? "snapshot" : `snapshot ${recording?.id}`);
+    if (isWaiting) {
+      judge(this.#snapshot, null, null, `waiting for ${listed(awaited)}`);
+    } else if (result && !recording?.running) {
       const { sign, tone, words } = verdict(result);
       judge(this.#snapshot, result.total, null, tone ? `${sign} ${words}` : words, tone);
     } else {

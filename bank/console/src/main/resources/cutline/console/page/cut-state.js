@@ -161,7 +161,7 @@ export class CutState {
     if (type !== "record" && event.balance !== undefined) {
       this.balances.set(process, event.balance);
     }
-    for (const recording of this.#concerned(event)) {
+    for (const recording of this.#concerned(event).filter(({ aborted }) => !aborted)) {
       recording.step = step(event, recording, this) ?? recording.step;
       if (type === "record") {
         this.#record(this.#keep(recording), event);

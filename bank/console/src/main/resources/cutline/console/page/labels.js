@@ -56,11 +56,11 @@ export class Labels {
     return this.#put(label, places);
   }
 
-  /** Puts a label at one of a point's corners. @param {Element} label @param {number} x @param {number} y */
-  near(label, x, y) {
+  /** Puts a label at one of a point's corners. @param {Element} label @param {number} x @param {number} y @param {number[]} [sides] 1 for right, -1 for left */
+  near(label, x, y, sides = [1, -1]) {
     const half = halfWidth(label);
     const corners = [8, 16].flatMap((gap) =>
-      [-13, 13].flatMap((dy) => [1, -1].map((side) => ({ x: x + side * (half + gap), y: y + dy, half }))),
+      [-13, 13].flatMap((dy) => sides.map((side) => ({ x: x + side * (half + gap), y: y + dy, half }))),
     );
     this.#put(label, corners);
   }

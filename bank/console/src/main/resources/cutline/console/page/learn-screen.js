@@ -38,7 +38,7 @@ class LearnScreen extends HTMLElement {
   #back = h("button", { type: "button", onclick: () => this.#go(-1) }, "Back");
   #straight = h(
     "button",
-    { type: "button", onclick: () => this.#straighten() },
+    { type: "button", onclick: () => this.#straighten(!this.#app?.straight) },
     "Straighten the cut",
     h("kbd", { "aria-hidden": true }, "X"),
   );
@@ -221,7 +221,7 @@ class LearnScreen extends HTMLElement {
         this.#answer(Number(key) - 1);
       }
     } else if (key.toLowerCase() === "x" && this.#straight.offsetParent) {
-      this.#straighten();
+      this.#straight.click();
     } else {
       return false;
     }
@@ -317,6 +317,11 @@ class LearnScreen extends HTMLElement {
     this.#back.disabled = at === 0;
     if (last) {
       this.#offerWhatIf();
+    }
+    if (this.#drawn) {
+      this.#straighten(app.straight && last && this.#isWhole);
+    }
+    if (last && !this.#run?.changed && this.#run?.captions.every((one) => !one.ask || this.#answers.has(one))) {
       localStorage.setItem(DONE, [...new Set([...finished(), this.#id])].join(" "));
       this.#list();
     }
@@ -347,7 +352,8 @@ class LearnScreen extends HTMLElement {
       h("button", { type: "button", onclick: act }, text);
     const hasCut = Boolean(this.#drawn?.cuts.length);
     this.#whatIf.replaceChildren(
-      ...(hasCut ? [this.#straight, button("Other delays", () => fork(app, { lesson: this.#id, seed }))] : []),
+      ...(this.#isWhole ? [this.#straight] : []),
+      ...(hasCut ? [button("Other delays", () => fork(app, { lesson: this.#id, seed }))] : []),
       ...(this.#run?.changed ? [button("Original run", () => this.#start(String(this.#id)))] : []),
       hasCut && mayFork(app) ? h("p", {}, "What if a message was lost or late? Click it.") : "",
     );
@@ -377,9 +383,23 @@ class LearnScreen extends HTMLElement {
     return get("/api/diagram", { log: this.#run?.log, straight });
   }
 
-  async #straighten() {
-    const straight = !this.#diagram.classList.contains("straight");
-    this.#diagram.slide(await this.#fetch(straight ? String(this.#cut) : null));
+  /** Whether every branch has recorded for the highlighted snapshot. Only then is there a cut to straighten. */
+  get #isWhole() {
+    const records = this.#drawn?.cuts.find(({ snapshot }) => snapshot === this.#cut)?.records ?? {};
+    return Object.keys(records).length === this.#app?.player.state?.processes.length;
+  }
+
+  /** @param {boolean} straight */
+  async #straighten(straight) {
+    const app = /** @type {App} */ (this.#app);
+    const drawn = this.#drawn;
+    app.straight = straight;
+    if (straight !== this.#diagram.classList.contains("straight")) {
+      const diagram = straight ? await this.#fetch(String(this.#cut)) : drawn;
+      if (diagram && app.straight === straight && this.#drawn === drawn) {
+        this.#diagram.slide(diagram);
+      }
+    }
   }
 }
 

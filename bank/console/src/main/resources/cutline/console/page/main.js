@@ -69,6 +69,7 @@ tabs[0]?.addEventListener("click", (event) => {
 function go(id) {
   const known = SCREENS.some(([one]) => one === id) ? id : exported ? "learn" : "bank";
   if (known !== current) {
+    app.straight &&= current === ""; // A link may ask for a straight cut.
     current = known;
     if (!screens.has(known)) {
       screens.set(known, /** @type {Screen} */ (document.createElement(`${known}-screen`)));
@@ -117,6 +118,9 @@ async function command(command) {
   }
 }
 
+const bare = () => void document.body.classList.toggle("bare");
+document.body.append(h("button", { type: "button", class: "unbare", onclick: bare }, "Show everything"));
+
 const table = () => void document.body.classList.toggle("tables");
 const live = (/** @type {string} */ one) => () => app.may(one);
 
@@ -154,7 +158,7 @@ const actions = [
   },
   { key: "Esc", name: "Deselect, or clear the snapshot", group: "View", act: () => current === "bank" && app.clear() },
   { key: "T", name: "Show as a table", group: "View", act: table },
-  { key: "F", name: "Show only the picture", group: "View", act: () => void document.body.classList.toggle("bare") },
+  { key: "F", name: "Show only the picture", group: "View", act: bare },
   ...exports(app),
   { key: "L", name: "Copy a link to this view", group: "Export", act: () => copyLink(app) },
   {

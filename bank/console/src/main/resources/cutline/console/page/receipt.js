@@ -5,6 +5,8 @@ import { dollars, short } from "./format.js";
 import { sum } from "./recording.js";
 import { verdict } from "./verdict.js";
 
+const MAX_ROWS = 9;
+
 /**
  * @param {import("./recording.js").Recording} recording
  * @param {import("./cut-state.js").CutState} state
@@ -27,15 +29,26 @@ export function receipt({ parts, caught, running }, { processes }, result) {
   } else {
     bottom.append(h("b", { class: tone }, ` ${sign} ${words}`));
   }
-  const branches = processes.map((name) => row(short(name), parts.get(name)?.balance ?? null));
-  const channels = caught.map(({ from, to, amount }) => row(`${short(from)} → ${short(to)}`, amount));
+  const branches = rows(processes.map((name) => [short(name), parts.get(name)?.balance ?? null]));
   return h(
     "div",
     { class: "receipt" },
     column("Recorded balances", branches),
-    column("Caught on channels", channels),
+    column("Caught on channels", caughtRows(caught)),
     bottom,
   );
+}
+
+/** @param {{from: string, to: string, amount: number}[]} caught */
+export function caughtRows(caught) {
+  return rows(caught.map(({ from, to, amount }) => [`${short(from)} → ${short(to)}`, amount]));
+}
+
+/** Amounts that don't fit share the last row, so that the visible rows always add up. @param {[string, number|null][]} all */
+function rows(all) {
+  const rest = all.length > MAX_ROWS ? all.splice(MAX_ROWS - 1) : [];
+  const last = rest.length > 0 ? [row(`${rest.length} more`, sum(rest.map(([, amount]) => amount ?? 0)))] : [];
+  return [...all.map(([name, amount]) => row(name, amount)), ...last];
 }
 
 /** @param {string} title @param {Element[]} rows */

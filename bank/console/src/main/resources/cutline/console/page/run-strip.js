@@ -186,7 +186,8 @@ export class RunStrip extends HTMLElement {
     const labels = new Labels(this.#svg.querySelectorAll(".beyond, .message, .cut"), NAMES / 2, width);
     for (const one of points) {
       const balance = s("text", { class: "state" }, dollars(one.balance));
-      labels.near(balance, this.#x(one.at), y(one.process));
+      // A veil covers what is right of the newest reading.
+      labels.near(balance, this.#x(one.at), y(one.process), this.classList.contains("veil") ? [-1] : undefined);
       this.#svg.append(
         stretch.snapshot
           ? s("rect", { class: "read", x: this.#x(one.at) - 6, y: y(one.process) - 6, width: 12, height: 12 })

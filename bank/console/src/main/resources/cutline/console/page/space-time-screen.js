@@ -4,6 +4,8 @@ import "./space-time.js";
 import { explain, get } from "./api.js";
 import { h, setText } from "./dom.js";
 import { dollars } from "./format.js";
+import { caughtRows } from "./receipt.js";
+import { Recording } from "./recording.js";
 import { snapshotButton } from "./snapshot-button.js";
 import { details, verdict } from "./verdict.js";
 
@@ -23,6 +25,8 @@ class SpaceTimeScreen extends HTMLElement {
     h("kbd", { "aria-hidden": true }, "X"),
   );
   #verdict = h("p", { class: "verdict", "aria-live": "polite" });
+  /** Lists the caught amounts, because their arrows may be far from the cut. */
+  #caught = h("ol", { class: "caught", "aria-label": "Caught on channels" });
   /** @type {App|null} */
   #app = null;
   /** Identifies the log and the snapshot that are drawn. */
@@ -53,6 +57,7 @@ class SpaceTimeScreen extends HTMLElement {
         ),
       ),
       this.#verdict,
+      this.#caught,
       this.#diagram,
     );
   }
@@ -61,22 +66,17 @@ class SpaceTimeScreen extends HTMLElement {
     super();
     this.#choice.addEventListener("change", () => this.#app?.pin(this.#choice.value));
     this.#straight.addEventListener("click", () => {
-      this.#straight.setAttribute("aria-pressed", String(!this.#pressed));
       if (this.#app) {
+        this.#app.straight = !this.#app.straight;
         this.#load(true);
       }
     });
-  }
-
-  get #pressed() {
-    return this.#straight.getAttribute("aria-pressed") === "true";
   }
 
   /** @param {App} app */
   show(app) {
     this.#app = app;
     this.#shown = "";
-    this.#straight.setAttribute("aria-pressed", "false");
   }
 
   /** @param {string} key */
@@ -107,6 +107,7 @@ class SpaceTimeScreen extends HTMLElement {
       app.snapshots.map((one) => String(one.id)),
       snapshot,
     );
+    this.#straight.setAttribute("aria-pressed", String(app.straight && isWhole(snapshot)));
     const name = `${player.log} ${snapshot?.id} ${snapshot?.status} ${snapshot?.last}`;
     const stays = snapshot !== undefined && name === this.#shown;
     if (stays && !slides) {
@@ -116,7 +117,7 @@ class SpaceTimeScreen extends HTMLElement {
     this.#shown = name;
     try {
       const { log } = player;
-      const straight = stays && this.#pressed && isWhole(snapshot) ? snapshot?.id : null;
+      const straight = stays && app.straight && isWhole(snapshot) ? snapshot?.id : null;
       const diagram = await get("/api/diagram", { log, around: snapshot?.id, straight });
       if (name !== this.#shown) {
         return;
@@ -130,7 +131,7 @@ class SpaceTimeScreen extends HTMLElement {
         if (isNew) {
           this.#diagram.center();
         }
-        if (this.#pressed) {
+        if (app.straight) {
           this.#load(true);
         }
       }
@@ -155,6 +156,7 @@ class SpaceTimeScreen extends HTMLElement {
   #judge(diagram, chosen) {
     const cut = diagram.cuts.find((one) => one.snapshot === chosen?.id);
     this.#verdict.className = "verdict";
+    this.#caught.replaceChildren(...(chosen && cut ? caughtRows(Recording.of(chosen).caught) : []));
     if (!chosen || !cut) {
       const app = /** @type {App} */ (this.#app);
       const why =

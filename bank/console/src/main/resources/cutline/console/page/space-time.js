@@ -6,7 +6,7 @@
 
 import { arrowhead } from "./arrowhead.js";
 import { h, s, set } from "./dom.js";
-import { dollars, short } from "./format.js";
+import { dollars, listed, short } from "./format.js";
 import { key } from "./key.js";
 import { Labels } from "./labels.js";
 import { describe } from "./legend.js";
@@ -29,6 +29,7 @@ const BEYOND = 30;
 /** Length of the line of a message that was never received, in pixels. */
 const STUB = 120;
 const MAX_COLUMN_WIDTH = 120;
+const MIN_LANE_HEIGHT = 34;
 const DASHES = ["", "9 5", "3 4", "12 4 3 4"];
 const calm = matchMedia("(prefers-reduced-motion: reduce)");
 
@@ -50,7 +51,7 @@ export class SpaceTime extends HTMLElement {
   #marks = new Map();
   /** @type {Drawn[]} */
   #messages = [];
-  /** @type {Map<string, {line: SVGPolylineElement, label: SVGTextElement, past: SVGPolygonElement|null}>} */
+  /** @type {Map<string, {line: SVGGElement, label: SVGTextElement, past: SVGPolygonElement|null}>} */
   #cuts = new Map();
   #arrowhead = arrowhead();
   #legend = h("ul", { class: "legend" });
@@ -186,8 +187,9 @@ export class SpaceTime extends HTMLElement {
 
   /** @param {string[]} processes */
   #lay(processes) {
+    this.style.setProperty("--least-height", `${TOP + 64 + MIN_LANE_HEIGHT * processes.length}px`);
     const room = Math.max(this.clientHeight - TOP - 64, 100);
-    this.#laneHeight = Math.min(140, Math.max(34, room / Math.max(processes.length, 1)));
+    this.#laneHeight = Math.min(140, Math.max(MIN_LANE_HEIGHT, room / Math.max(processes.length, 1)));
     const middle = TOP + this.#laneHeight / 2;
     this.#lanes = new Map(processes.map((name, index) => [name, middle + index * this.#laneHeight]));
     this.#names.replaceChildren(
@@ -218,7 +220,9 @@ export class SpaceTime extends HTMLElement {
       this.#arrowhead,
     );
     set(this.#svg, { height });
-    const past = cut ? s("polygon", { class: "past" }) : null;
+    const unrecorded = processes.filter((name) => cut?.records[name] === undefined);
+    const without = unrecorded.length > 0 ? `, without ${listed(unrecorded)}` : "";
+    const past = cut && !without ? s("polygon", { class: "past" }) : null;
     if (past) {
       this.#svg.append(past);
     }
@@ -235,7 +239,7 @@ export class SpaceTime extends HTMLElement {
     }
     diagram.cuts.forEach((one, index) => {
       const main = one === cut;
-      const line = s("polyline", {
+      const line = s("g", {
         class: main ? "cut chosen" : "cut",
         "stroke-dasharray": main ? null : DASHES[1 + (index % 3)],
       });
@@ -243,7 +247,7 @@ export class SpaceTime extends HTMLElement {
       const label = s(
         "text",
         { class: main ? "cut-name chosen" : "cut-name", y: 18 },
-        main ? `cut of snapshot ${one.snapshot}` : one.snapshot,
+        main ? `cut of snapshot ${one.snapshot}${without}` : one.snapshot,
       );
       this.#cuts.set(one.snapshot, { line, label, past: main ? past : null });
       this.#svg.append(line, label);
@@ -369,25 +373,23 @@ export class SpaceTime extends HTMLElement {
     const names = [...this.#lanes.keys()];
     for (const [snapshot, { line, label, past }] of this.#cuts) {
       const records = this.#diagram?.cuts.find((one) => one.snapshot === snapshot)?.records ?? {};
-      const points = names
-        .filter((name) => this.#x.has(records[name] ?? -1))
-        .map((name) => [this.#x.get(records[name] ?? -1) ?? 0, this.#y(name)]);
-      const [first, last] = [points[0], points.at(-1)];
-      if (!first || !last) {
-        continue;
-      }
-      const all = [[first[0], 26], ...points, [last[0], Number(this.#svg.getAttribute("height")) - 8]];
-      line.setAttribute("points", all.map((p) => `${p[0]?.toFixed(1)},${p[1]}`).join(" "));
+      const xs = names.map((name) => this.#x.get(records[name] ?? -1));
+      const bottom = Number(this.#svg.getAttribute("height")) - 8;
+      const ys = [26, ...this.#lanes.values(), bottom];
+      // The line breaks at a branch that hasn't recorded. A line through its lane would show a cut that isn't there.
+      const points = [xs[0], ...xs, xs.at(-1)].map((x, i) => (x === undefined ? "|" : `${x.toFixed(1)},${ys[i]}`));
+      const parts = points.join(" ").split("|");
+      line.replaceChildren(...parts.filter((one) => one.trim()).map((one) => s("polyline", { points: one.trim() })));
       const half = label.getComputedTextLength() / 2;
-      set(label, { x: Math.min(Math.max(first[0] ?? 0, half), width - half) });
-      past?.setAttribute("points", `0,26 ${all.map((p) => p.join(",")).join(" ")} 0,${all.at(-1)?.[1]}`);
+      set(label, { x: Math.min(Math.max(xs.find((x) => x !== undefined) ?? 0, half), width - half) });
+      past?.setAttribute("points", `0,26 ${points.join(" ")} 0,${bottom}`);
     }
   }
 
   /** Places the amounts. */
   #label() {
     const markers = this.#diagram?.straight ? ":not(.marker)" : "";
-    const labels = new Labels(this.#svg.querySelectorAll(`.lane, .cut, .message${markers}`), 0, this.#width);
+    const labels = new Labels(this.#svg.querySelectorAll(`.lane, .cut polyline, .message${markers}`), 0, this.#width);
     for (const [seq, { tag, process }] of this.#marks) {
       if (tag) {
         labels.near(tag, this.#x.get(seq) ?? 0, this.#y(process));

@@ -11,13 +11,14 @@ const MAX_NAMES = 9;
 const WITHOUT_TOTAL = { UNDECIDED: "under way", UNPROVEN: "events are missing" };
 
 /** @param {Snapshot} snapshot @returns {{sign: string, tone: string, words: string}} `tone` is good, bad or empty */
-export function verdict({ status, consistent, total, expected }) {
+export function verdict({ status, reason, consistent, total, expected }) {
   if (consistent === false) {
     const off = expected === null || total === null ? 0 : total - expected;
     return { sign: "✗", tone: "bad", words: off === 0 ? "inconsistent" : miss(off) };
   }
   if (status !== "COMPLETE") {
-    return { sign: status === "UNDECIDED" ? "…" : "–", tone: "", words: WITHOUT_TOTAL[status] ?? status.toLowerCase() };
+    const words = reason?.startsWith("canceled") ? "canceled" : (WITHOUT_TOTAL[status] ?? status.toLowerCase());
+    return { sign: status === "UNDECIDED" ? "…" : "–", tone: "", words };
   }
   return consistent ? { sign: "✓", tone: "good", words: "exact" } : { sign: "●", tone: "", words: "complete" };
 }

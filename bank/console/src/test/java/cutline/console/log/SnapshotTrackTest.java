@@ -20,6 +20,8 @@ import cutline.trace.LocalEvent;
 import cutline.trace.LogVerifier;
 import cutline.trace.Verdict;
 import java.io.ByteArrayInputStream;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -165,6 +167,64 @@ class SnapshotTrackTest {
     var bank = new Collector(run.log().processes(), run.log().header().order(), 10, log::add);
     bank.take(new LocalEvent("A", 1, new EventDetails.RecordState(ID, 10L)));
     assertThat(log.snapshots(1, List::getFirst).isComplete()).isEqualTo(isFirstKept);
+  }
+
+  @Test
+  void aCanceledSnapshotIsCalledThatAtOnceAndStopsChanging() throws Exception {
+    EventLog whole = run("marker-rules").log();
+    WatchedLog log = WatchedLog.live(INFO, LogShape.of(whole));
+    var bank = new Collector(whole.processes(), whole.header().order(), 10, log::add);
+    bank.take(new LocalEvent("A", 1, new EventDetails.RecordState(ID, 10L)));
+    log.overdue(List.of(new SnapshotRequest("A", SnapshotId.parse(ID), true)));
+    assertThat(log.awaitedInitiators()).isEmpty();
+    bank.take(new LocalEvent("A", 5, new EventDetails.Abort(ID, "no report from B")));
+    SnapshotTrack track = log.snapshots(1, List::getFirst);
+    assertThat(track.reason()).isEqualTo("canceled");
+    String shown = EventJson.text(track);
+    bank.take(new LocalEvent("B", 9, new EventDetails.RecordState(ID, 10L)));
+    assertThat(EventJson.text(track)).isEqualTo(shown);
+  }
+
+  @Test
+  void theBanksResultDoesNotChangeTheDuration() throws Exception {
+    Run run = run("marker-rules");
+    WatchedLog log = WatchedLog.live(INFO, LogShape.of(run.log()));
+    run.log().events().forEach(log::add);
+    SnapshotTrack track = log.snapshots(1, List::getFirst);
+    long duration = track.durationMicros();
+    log.decided(
+        new BankSnapshot(run.result().snapshot(), 30, Instant.EPOCH, Duration.ofDays(1), 0));
+    assertThat(track.durationMicros()).isEqualTo(duration);
+  }
+
+  @Test
+  void aSavedLogEndsBeforeARunningSnapshotUnlessABranchIsDown() throws Exception {
+    EventLog whole = run("marker-rules").log();
+    WatchedLog log = WatchedLog.live(INFO, LogShape.of(whole));
+    for (Event event : whole.events()) {
+      log.add(event);
+      EventLog saved = new EventLog(whole.header(), log.between(1, log.lastToSave()));
+      assertThat(LogVerifier.of(saved).verdicts())
+          .allMatch(verdict -> verdict.status() == Verdict.Status.CONSISTENT);
+    }
+    assertThat(log.lastToSave()).isEqualTo(log.last());
+
+    WatchedLog stuck = WatchedLog.live(INFO, LogShape.of(whole));
+    var bank = new Collector(whole.processes(), whole.header().order(), 10, stuck::add);
+    bank.take(new LocalEvent("A", 1, new EventDetails.RecordState(ID, 10L)));
+    bank.take(new LocalEvent("B", 2, new EventDetails.Kill()));
+    assertThat(stuck.lastToSave()).isEqualTo(2);
+  }
+
+  @Test
+  void aDeadBranchIsNotAskedForANaiveSum() throws Exception {
+    EventLog whole = run("marker-rules").log();
+    WatchedLog log = WatchedLog.live(INFO, LogShape.of(whole));
+    var bank = new Collector(whole.processes(), whole.header().order(), 10, log::add);
+    bank.take(new LocalEvent("B", 1, new EventDetails.Kill()));
+    assertThat(NaiveSum.of(log.now(), List.of(), 2, 3, 30L)).isNull();
+    bank.take(new LocalEvent("B", 4, new EventDetails.Restart(10L)));
+    assertThat(NaiveSum.of(log.now(), List.of(), 5, 6, 30L)).isNotNull();
   }
 
   @Test

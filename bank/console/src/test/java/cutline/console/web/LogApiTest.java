@@ -130,6 +130,20 @@ class LogApiTest {
   }
 
   @Test
+  void aCutThatLacksABranchCanNotBeStraightened() {
+    WatchedLog log = TestLogs.live("A", "B");
+    Collector collector = TestLogs.into(log);
+    TestLogs.observe(collector, "A", 1, new EventDetails.RecordState("A.1.1", 1_000L));
+    TestLogs.observe(collector, "A", 2, new EventDetails.Abort("A.1.1", "no report from B"));
+    TestLogs.observe(collector, "B", 3, new EventDetails.RecordState("A.1.1", 1_000L));
+    try (TestConsole console = TestConsole.launched(log)) {
+      assertThat(console.get("/api/diagram?around=A.1.1").body()).contains("\"records\":{\"A\":1}");
+      assertThat(console.get("/api/diagram?around=A.1.1&straight=A.1.1").statusCode())
+          .isEqualTo(404);
+    }
+  }
+
+  @Test
   void everyExportIsValid() throws Exception {
     try (TestConsole console = TestConsole.launched(TestLogs.replay())) {
       String lines = console.get("/api/export?format=ndjson").body();

@@ -54,10 +54,19 @@ public final class Branch implements AutoCloseable {
    */
   public static Branch start(String name, MemberEnvironment environment)
       throws Store.StoreException {
+    return start(name, environment, false);
+  }
+
+  /**
+   * Like {@link #start(String, MemberEnvironment)}. A branch that resumes in a paused bank must be
+   * paused from its first step, because it would make transfers before a request could reach it.
+   */
+  public static Branch start(String name, MemberEnvironment environment, boolean isPaused)
+      throws Store.StoreException {
     Branch branch = new Branch(name, environment);
     Optional<byte[]> saved = StoredProcess.storedValue(environment.store(), SAVED);
     if (saved.isPresent()) {
-      branch.resume(saved.get());
+      branch.resume(saved.get(), isPaused);
     }
     return branch;
   }
@@ -201,7 +210,7 @@ public final class Branch implements AutoCloseable {
             .toByteArray());
   }
 
-  private void resume(byte[] saved) throws Store.StoreException {
+  private void resume(byte[] saved, boolean isPaused) throws Store.StoreException {
     SavedBranch previous;
     BankDefinition bank;
     try {
@@ -220,6 +229,7 @@ public final class Branch implements AutoCloseable {
     }
     MemberNode node = new MemberNode(name, bank, environment);
     node.post(access -> {
+      node.application().pause(isPaused);
       if (previous.getStarted()) {
         node.startTransfers();
       }

@@ -13,6 +13,9 @@ public interface SnapshotProgress {
    */
   void markers(SnapshotId id, int arrived, int markers, List<String> awaited);
 
+  /** Called repeatedly until the initiator has answered that the snapshot has started. */
+  default void unanswered() {}
+
   /** Checked repeatedly. If it returns true, the snapshot ends without the missing branches. */
   default boolean isCancelled() {
     return false;

@@ -103,7 +103,8 @@ final class SnapshotTaker {
       snapshot = withCause(snapshot);
     }
     if (progress != null && progress.isCancelled() && !snapshot.isComplete()) {
-      snapshot = withReason(snapshot, "canceled (%s)".formatted(snapshot.reason()));
+      snapshot =
+          withReason(snapshot, "%s (%s)".formatted(BankSnapshot.CANCELED, snapshot.reason()));
     }
     return new BankSnapshot(snapshot, bank.total(), startedAt, answers.took, answers.tag);
   }
@@ -134,7 +135,9 @@ final class SnapshotTaker {
             : new MemberConnections.PeriodicAction(
                 INQUIRY_INTERVAL,
                 _ -> {
-                  if (answers.id != null) {
+                  if (answers.id == null) {
+                    progress.unanswered();
+                  } else {
                     int arrived = closed.values().stream().mapToInt(Integer::intValue).sum();
                     int all = members.size() * (members.size() - 1);
                     progress.markers(answers.id, arrived, all, awaited(reachability, asked));

@@ -28,6 +28,9 @@ public record BankSnapshot(
     int tag,
     List<String> disputed) {
 
+  /** The first word of the reason for a snapshot that a user has canceled. */
+  public static final String CANCELED = "canceled";
+
   public BankSnapshot(
       SnapshotResult<BranchState, Transfer> snapshot,
       long expected,

@@ -6,6 +6,7 @@ import cutline.bank.domain.BankSnapshot;
 import cutline.console.log.Command;
 import cutline.console.log.CommandHandler;
 import cutline.console.log.Notice;
+import cutline.console.log.SnapshotRequest;
 import cutline.core.SnapshotId;
 import java.time.Duration;
 import java.util.Collections;
@@ -50,6 +51,11 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
     default void progress(List<SlowSnapshot> snapshots) {}
 
     /**
+     * Called repeatedly with all requests that are slow, wait for a dead branch or are canceled.
+     */
+    default void overdue(List<SnapshotRequest> requests) {}
+
+    /**
      * Called when a snapshot has ended. {@code waitedFor} contains the members that delayed the
      * snapshot.
      */
@@ -60,7 +66,8 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
   public interface Processes {
     String kill(String branch) throws Refusal, InterruptedException;
 
-    String restart(String branch) throws Refusal, InterruptedException;
+    /** If {@code isPaused} is true, the branch makes no transfers until the bank resumes. */
+    String restart(String branch, boolean isPaused) throws Refusal, InterruptedException;
   }
 
   @FunctionalInterface
@@ -267,8 +274,8 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
   }
 
   private String restart(String branch) throws Refusal, InterruptedException {
-    String result = Objects.requireNonNull(processes).restart(branch);
-    if (paused) {
+    String result = Objects.requireNonNull(processes).restart(branch, paused);
+    if (paused) { // An earlier command may have started the branch.
       pause(true);
     }
     return result;

@@ -4,6 +4,7 @@ import cutline.bank.archive.SnapshotArchiver;
 import cutline.bank.controller.EventFetcher;
 import cutline.bank.domain.BankSnapshot;
 import cutline.console.log.Notice;
+import cutline.console.log.SnapshotRequest;
 import cutline.console.log.WatchedLog;
 import cutline.operations.log.LiveLog;
 import cutline.runtime.time.Ticker;
@@ -57,6 +58,11 @@ public final class BankView implements AutoCloseable {
               @Override
               public void notice(Notice notice) {
                 shown.notice(notice);
+              }
+
+              @Override
+              public void overdue(List<SnapshotRequest> requests) {
+                shown.overdue(requests);
               }
 
               @Override

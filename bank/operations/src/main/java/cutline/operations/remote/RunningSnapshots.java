@@ -5,6 +5,7 @@ import cutline.bank.controller.BankConnection;
 import cutline.bank.controller.SnapshotProgress;
 import cutline.bank.domain.BankSnapshot;
 import cutline.console.log.Notice;
+import cutline.console.log.SnapshotRequest;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import java.time.Duration;
@@ -47,6 +48,11 @@ final class RunningSnapshots implements AutoCloseable {
     @Override
     public void markers(SnapshotId started, int closed, int markers, List<String> offline) {
       progressed(this, started, closed);
+    }
+
+    @Override
+    public void unanswered() {
+      progressed(this, null, 0);
     }
 
     @Override
@@ -96,6 +102,7 @@ final class RunningSnapshots implements AutoCloseable {
   /** Returns false if there is no snapshot to cancel. */
   synchronized boolean cancel() {
     running.forEach(snapshot -> snapshot.isCancelled = true);
+    draw(System.nanoTime());
     return !running.isEmpty();
   }
 
@@ -117,14 +124,15 @@ final class RunningSnapshots implements AutoCloseable {
     }
   }
 
-  private synchronized void progressed(RunningSnapshot snapshot, SnapshotId id, int arrived) {
+  private synchronized void progressed(
+      RunningSnapshot snapshot, @Nullable SnapshotId id, int arrived) {
     snapshot.id = id;
     connector
         .absent()
         .forEach((member, why) -> {
-          if (snapshot.waitedFor.add(member)) {
-            listener.notice(
-                Notice.of("Snapshot %s is waiting for %s (%s)".formatted(id, member, why)));
+          if ((id != null || member.equals(snapshot.initiator)) && snapshot.waitedFor.add(member)) {
+            String name = id == null ? "The snapshot" : "Snapshot " + id;
+            listener.notice(Notice.of("%s is waiting for %s (%s)".formatted(name, member, why)));
           }
         });
     long now = System.nanoTime();
@@ -136,6 +144,14 @@ final class RunningSnapshots implements AutoCloseable {
 
   private void draw(long now) {
     drawnAt = now;
+    listener.overdue(
+        running.stream()
+            .filter(each ->
+                now - each.startedAt >= SLOW
+                    || each.isCancelled
+                    || each.waitedFor.contains(each.initiator))
+            .map(each -> new SnapshotRequest(each.initiator, each.id, each.isCancelled))
+            .toList());
     listener.progress(
         running.stream()
             .filter(each -> each.isSlow(now))

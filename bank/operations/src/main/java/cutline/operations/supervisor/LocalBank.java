@@ -89,7 +89,7 @@ public final class LocalBank implements BankConnector, AutoCloseable {
     this.network = TransportProtocol.of(bank.order()).open(tls);
     try {
       for (String branch : bank.names()) {
-        start(branch);
+        start(branch, false);
       }
       for (String branch : bank.names()) {
         awaitStart(branch);
@@ -171,10 +171,13 @@ public final class LocalBank implements BankConnector, AutoCloseable {
    * Starts a branch without waiting until it accepts connections. To wait, call {@link
    * #awaitStart}.
    */
-  public void start(String branch) throws IOException {
+  public void start(String branch, boolean isPaused) throws IOException {
     int port = bank.members().get(bank.names().indexOf(branch)).port();
     List<String> all = new ArrayList<>(options);
     all.addAll(List.of("--data", data.resolve(branch).toString()));
+    if (isPaused) {
+      all.add("--paused");
+    }
     if (tls != null) {
       all.addAll(List.of("--tls", data.resolve("certificates").resolve(branch).toString()));
     }

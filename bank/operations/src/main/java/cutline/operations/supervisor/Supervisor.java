@@ -53,14 +53,14 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
   }
 
   @Override
-  public String restart(String branch) throws Refusal, InterruptedException {
+  public String restart(String branch, boolean isPaused) throws Refusal, InterruptedException {
     boolean isAlive = local.isAlive(branch);
     if (isAlive && !local.absent().containsKey(branch)) {
       throw new Refusal(branch + " is running");
     }
     try {
       if (!isAlive) { // Otherwise, the branch is already starting.
-        local.start(branch);
+        local.start(branch, isPaused);
       }
       local.awaitStart(branch);
     } catch (IOException | UnavailableException e) {

@@ -80,9 +80,9 @@ public record SpaceTimeDiagram(
   }
 
   /**
-   * Lays out the events from {@code from} to {@code to}, inclusive. If possible, the cut of the
-   * snapshot {@code straight} is drawn as a straight line. Otherwise, the events of a simulation
-   * are drawn in the order of their ticks.
+   * Lays out the events from {@code from} to {@code to}, inclusive. If every process has recorded
+   * for the snapshot {@code straight}, its cut is drawn as a straight line. Otherwise, the events
+   * of a simulation are drawn in the order of their ticks.
    */
   public static SpaceTimeDiagram of(
       LogVerifier verified, long from, long to, @Nullable String straight, boolean isSimulated) {
@@ -95,7 +95,9 @@ public record SpaceTimeDiagram(
     Cut chosen = null;
     List<Verdict> verdicts = verified.verdicts();
     for (Verdict verdict : verdicts) {
-      chosen = verdict.snapshot().equals(straight) ? verdict.cut() : chosen;
+      boolean isWhole =
+          verdict.cut().records().keySet().containsAll(verified.log().processes().names());
+      chosen = isWhole && verdict.snapshot().equals(straight) ? verdict.cut() : chosen;
     }
     Columns columns = new Columns(part, chosen, isSimulated);
     for (Verdict verdict : verdicts) {

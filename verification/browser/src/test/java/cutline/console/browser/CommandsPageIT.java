@@ -128,7 +128,8 @@ class CommandsPageIT {
     await(".waiting", "Snapshot B.1.1 is waiting for D.*");
     console.log().notice(Notice.of("D was killed. ".repeat(10)));
     BoundingBox notice = Browser.box(page.locator("#notices p"));
-    assertThat(notice.y + notice.height).isLessThan(Browser.box(page.locator("main")).y);
+    BoundingBox main = Browser.box(page.locator("main"));
+    assertThat(notice.y).isGreaterThanOrEqualTo(main.y + main.height);
     page.getByText("Cancel").click();
     awaitCommands("cancel");
   }

@@ -63,12 +63,10 @@ class DemoPageIT {
       page.keyboard().press("s");
       Browser.awaitText(page.locator(".waiting"), ".*waiting for A.*");
       page.getByText("Cancel").click();
-      Browser.awaitText(page.locator(".last"), ".*No total.*canceled \\(no report from A\\)");
+      Browser.awaitText(
+          page.locator(".last"), ".*No total: canceled\\s+canceled \\(no report from A\\)");
       page.keyboard().press("s");
       Browser.awaitText(page.locator(".waiting:visible"), ".*waiting for A.*");
-      assertThat(Browser.box(page.locator("#notices")).x)
-          .as("notices are beside the picture")
-          .isGreaterThanOrEqualTo(Browser.box(page.locator("bank-stage")).width);
       page.keyboard().press(" ");
       Browser.awaitText(page.locator(".mode"), "PAST");
       page.locator("timeline-bar > input").fill("1"); // Here, all branches were running.
@@ -89,6 +87,26 @@ class DemoPageIT {
       Browser.awaitText(page.locator("p.verdict"), "✓ Every arrow .*");
       tmux.line("q");
       tmux.awaitLine("^Reproduce: .*");
+    }
+  }
+
+  @Test
+  void aSnapshotWhoseInitiatorIsKilledAtOnceGetsAnAnswer() throws Exception {
+    try (Tmux tmux = Consoles.demo(directory, "--branches", "2", "--delay", "1s")) {
+      Page page = browser.page();
+      page.navigate(Consoles.link(tmux));
+      page.locator("g.node").first().waitFor();
+      page.keyboard().press("s");
+      Browser.awaitText(page.locator(".last"), ".*✓ exact.*");
+      page.locator("[data-process=B]").click();
+      page.keyboard().type("sk");
+      Browser.awaitText(page.locator(".waiting:visible"), ".* is waiting for B\\..*Cancel");
+      tmux.awaitLine(".*napshot.* is waiting for B \\(killed\\)");
+      assertThat(page.locator(".results, .last").allInnerTexts())
+          .noneMatch(text -> text.contains("✓"));
+      page.getByText("Cancel").click();
+      Browser.awaitText(page.locator("body"), ".*(No snapshot|No total): canceled.*");
+      tmux.awaitLine("^Snapshot (\\S+  )?canceled .*");
     }
   }
 
@@ -115,7 +133,7 @@ class DemoPageIT {
         Files.writeString(log, Browser.answer(page, "/api/export?format=ndjson"));
         CommandResult checked = CommandResult.run("check", "--json", log.toString());
         assertThat(checked.out())
-            .doesNotContain("INCONSISTENT")
+            .doesNotContain("INCONSISTENT", "INCOMPLETE")
             .containsPattern("\"CONSISTENT\".*\"inFlightTotal\":[1-9]");
       }
     }

@@ -291,6 +291,28 @@ class LessonsPageIT {
   }
 
   @Test
+  void aCutThatLacksABranchSaysSoAndCanNotBeStraightened() {
+    Page page = open("&lesson=never-happened&drop=m1&t=99");
+    Browser.awaitText(page.locator(".cut-name.chosen"), "cut of snapshot 0, without .*");
+    page.getByText("Original run").waitFor();
+    assertThat(page.getByText("Straighten the cut").count()).isZero();
+  }
+
+  @Test
+  void aStraightCutSurvivesALinkButNotAStepBack() {
+    Page page = open("&lesson=marker&t=99");
+    page.getByText("Straighten the cut").click();
+    page.waitForCondition(() -> page.url().contains("straight=1"));
+    page.reload();
+    page.locator("space-time.straight").waitFor();
+    page.keyboard().press("PageUp");
+    page.locator("space-time:not(.straight)").waitFor();
+    assertThat(page.evaluate("localStorage.getItem('cutline-lessons-done')"))
+        .as("its questions weren't answered")
+        .isNull();
+  }
+
+  @Test
   void aCopiedLinkOpensTheSameMomentOfALesson() {
     Page page = open("&lesson=marker-rules");
     Browser.awaitText(page.locator(".place").first(), "step 1 of 8");

@@ -243,6 +243,34 @@ class LivePageIT {
     assertShowsTheState(page);
   }
 
+  /** The restore ends between two requests for the state, so the last answer has later events. */
+  @Test
+  void noEventIsAppliedTwiceAfterARestore() {
+    Page page = streamingPage();
+    ScriptedBank bank = new ScriptedBank(console.log());
+    Queue<Runnable> beforeAnswers = new ArrayDeque<>();
+    beforeAnswers.add(() -> {});
+    beforeAnswers.add(() ->
+        NAMES.stream()
+            .skip(1)
+            .forEach(name -> bank.add(name, new EventDetails.Restore("A.1.1", 1_000L))));
+    beforeAnswers.add(() -> bank.send("AB", 7));
+    page.route(
+        STATE_OR_LOG,
+        route -> {
+          Objects.requireNonNullElse(beforeAnswers.poll(), () -> {}).run();
+          route.resume();
+        });
+    bank.add("A", new EventDetails.Restore("A.1.1", 1_000L));
+    Browser.awaitText(page.locator("#in-flight"), "\\$7");
+    page.keyboard().press(" ");
+    bank.send("CD", 20);
+    Browser.awaitText(page.locator("timeline-bar .place"), "event 5 of 6");
+    page.keyboard().press("ArrowRight");
+    Browser.awaitText(page.locator("#in-flight"), "\\$(?!7$).*");
+    assertThat(shown(page, "total")).isEqualTo("$4,000");
+  }
+
   @Test
   void steppingBackWhileAStateIsLoadingKeepsTheStreamOpen() {
     Page page = browser.page();

@@ -9,6 +9,7 @@ import cutline.bank.domain.BranchState;
 import cutline.bank.domain.Transfer;
 import cutline.console.Console;
 import cutline.console.log.Notice;
+import cutline.console.log.SnapshotRequest;
 import cutline.console.web.AccessKeys;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
@@ -259,7 +260,31 @@ class ReceiptPageIT {
                   .mapToInt(text -> Integer.parseInt(text.replaceAll("\\D", "")))
                   .sum())
           .isEqualTo(9_000);
+      page.setViewportSize(1280, 720);
+      page.locator(".sum").scrollIntoViewIfNeeded();
+      assertThat(page.locator(".receipt div + div b").allTextContents())
+          .hasSize(9)
+          .endsWith("$640");
+      page.keyboard().press("2");
+      await("ol.caught", ".*64 more\\s+\\$640");
     }
+  }
+
+  @Test
+  void aRequestWithoutASnapshotReplacesThePreviousResult() {
+    bank.deliverAll();
+    await(".sum", EXACT);
+    console.log().overdue(List.of(new SnapshotRequest("B", null, false)));
+    await(".waiting:visible", "The snapshot is waiting for B\\.");
+    await(".results", "snapshot\\s+–\\s*waiting for B");
+    assertThat(page.locator(".receipt").count()).isZero();
+    console.log().overdue(List.of());
+    console
+        .log()
+        .decided(
+            BankSnapshot.none("B", SnapshotStatus.INCOMPLETE, "canceled", 2_000, Instant.EPOCH));
+    await("#notices", "No snapshot: canceled");
+    await(".sum", EXACT);
   }
 
   @Test

@@ -166,10 +166,23 @@ class ReplayPageIT {
                 + " Number(l.getAttribute('x1')) > Number(l.getAttribute('x2'))).length");
     assertThat(back).isEqualTo(0);
     assertThat(page.locator("p.verdict").textContent()).startsWith("✓").contains("= $4,000");
+    page.keyboard().press("l");
+    page.reload();
+    page.waitForCondition(() -> cutXs(page).size() == 1);
+  }
+
+  @Test
+  void aPhoneCanLeaveThePicture() {
+    Page page = open("&t=350");
+    page.setViewportSize(390, 664);
+    page.locator("button.menu").click();
+    page.getByText("Show only the picture").click();
+    page.getByText("Show everything").click();
+    page.locator("nav").waitFor();
   }
 
   private static List<String> cutXs(Page page) {
-    String points = page.locator("space-time .cut.chosen").getAttribute("points");
+    String points = page.locator("space-time .cut.chosen polyline").getAttribute("points");
     return Arrays.stream(requireNonNull(points).split(" "))
         .map(point -> point.split(",", 2)[0])
         .distinct()

@@ -2,9 +2,9 @@
 async () => {
   const load = (file) => import(new URL(file, location.href));
   const [{ App }, { get }, { linkTo, openLink }, { CutState }] = await Promise.all(
-    ["app.js", "api.js", "artefacts.js", "cut-state.js"].map(load),
+    ["app.js", "api.js", "artefacts.js", "cut-state.js", "space-time.js"].map(load),
   );
-  const seen = { faults: [], runs: 0, caught: 0, missed: 0, copies: 0 };
+  const seen = { faults: [], runs: 0, caught: 0, missed: 0, copies: 0, crossing: 0, partial: 0 };
   const sum = (numbers) => numbers.reduce((total, one) => total + one, 0);
   const amounts = (text) => [...text.matchAll(/\$(\d[\d,]*)/g)].map(([, digits]) => Number(digits.replaceAll(",", "")));
   const isReceipt = ({ type }) => type.endsWith("receive");
@@ -86,6 +86,38 @@ async () => {
     }
   }
 
+  /** Counts where each received transfer crosses the drawn cut. A zigzag may be crossed twice, which is no crossing. */
+  async function checkCuts(expect, json, run) {
+    const diagram = await get("/api/diagram", { log: run.log });
+    const picture = document.body.appendChild(document.createElement("space-time"));
+    const side = (a, b, c) => Math.sign((b.x - a.x) * (c.y - a.y) - (b.y - a.y) * (c.x - a.x));
+    for (const { snapshot, records } of diagram.cuts) {
+      picture.show(json.processes, diagram, snapshot);
+      const lanes = [...picture.querySelectorAll(".lane")].map(({ y1 }) => y1.baseVal.value);
+      const segments = [...picture.querySelectorAll(".cut.chosen polyline, polyline.cut.chosen")].flatMap(({ points }) =>
+        [...points].slice(1).map((point, index) => [points[index], point]),
+      );
+      const unrecorded = lanes.filter((_, index) => !(json.processes[index] in records));
+      expect(!unrecorded.some((y) => segments.some(([a, b]) => a.y <= y && y <= b.y)), "a cut crosses a branch that hasn't recorded");
+      seen.partial += unrecorded.length;
+      picture.querySelectorAll(".message").forEach((line, index) => {
+        const { message, to, amount, received, recorded } = diagram.messages[index];
+        const [x1, y1, x2, y2] = [line.x1, line.y1, line.x2, line.y2].map(({ baseVal }) => baseVal.value);
+        const gaveUp = json.events.some((one) => one.type === "abort" && one.snapshot === snapshot && one.process === to && one.seq < received);
+        if (amount === null || received === null || gaveUp || unrecorded.some((y) => (y - y1) * (y - y2) <= 0)) {
+          return;
+        }
+        // Moving the arrow a little keeps it off the cut's corners. One that causes a record is received after it.
+        const [p, q] = [{ x: x1 + 0.3, y: y1 + 0.01 }, { x: x2 + 0.3, y: y2 + 0.01 }];
+        const crosses = segments.filter(([a, b]) => side(p, q, a) !== side(p, q, b) && side(a, b, p) !== side(a, b, q)).length % 2 === 1;
+        // A planted bug breaks this rule, which is its lesson.
+        expect(json.bug !== null || crosses === recorded.includes(snapshot), `${message} and the cut of ${snapshot}`);
+        seen.crossing += crosses ? 1 : 0;
+      });
+    }
+    picture.remove();
+  }
+
   async function check(query) {
     const link = new URL(`?${new URLSearchParams({ ...query, t: 0 })}`, location.href).href;
     const expect = (holds, what) => holds || seen.faults.push(`${link}: ${what}`);
@@ -97,6 +129,7 @@ async () => {
     expect(linkTo(app) === link, `its link is ${linkTo(app)}`);
     (Object.keys(query).length > 1 ? checkChangedText : checkOriginalText)(expect, json, run, query);
     checkPictures(expect, json, run);
+    await checkCuts(expect, json, run);
     seen.runs++;
     const mayChange = app.logs.find(({ id }) => id === log).forks.includes("changes");
     return json.events.filter(({ type }) => mayChange && type.endsWith("send")).map(({ message }) => message);
