@@ -34,6 +34,8 @@ jobs:
         with: { distribution: temurin, java-version: 25 }
       - run: git config --system safe.directory '*'
       - run: .ci/packages gcc iptables jq libc6-dev libnetfilter-queue-dev
+      - run: .ci/packages firefox-esr librsvg2-bin
+        if: matrix.job == 'firefox'
       - run: verification/nightly ${{ matrix.job }}
       - uses: actions/upload-artifact@v7
         if: always()
