@@ -6,7 +6,7 @@
   <artifactId>orders</artifactId>
   <version>1</version>
 
-  <name>Example: a saga with timeouts and compensation, and its tests</name>
+  <name>Example: orders over HTTP that are charged exactly once, and their tests</name>
 
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
@@ -54,6 +54,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.7.0</version>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.8.1</version>
       </plugin>
     </plugins>
   </build>

@@ -7,9 +7,11 @@ import orders.Message.*;
 /** Counts the free seats. */
 public final class Stock implements Application<Integer, Message> {
 
-  public static final int SEATS = 8;
+  private int free;
 
-  private int free = SEATS;
+  public Stock(int seats) {
+    free = seats;
+  }
 
   @Override
   public void deliver(String from, Message message, Context<Message> context) {

@@ -1,16 +1,18 @@
 package orders;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import cutline.api.GlobalSnapshot;
+import cutline.api.Request;
 import cutline.testkit.Scenario;
 import cutline.testkit.TestSystem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import orders.Message.Release;
-import orders.Message.Reserved;
+import orders.Message.*;
+import orders.Orders.Order;
 import orders.Orders.Status;
 import org.junit.jupiter.api.Test;
 
@@ -20,33 +22,33 @@ class OrdersTest {
   private final Shop shop = new Shop(system);
 
   @Test
-  void anOrderIsPaid() {
-    String order = shop.orders.call(Orders::place);
-    system.deliver();
-    assertEquals(Set.of(order), shop.charged);
-    system.advance(Duration.ofSeconds(2));
-    assertEquals(Status.PAID, shop.orders.keyedState("orders", Status.class).get(order));
-    assertEquals(Stock.SEATS - 1, shop.stock.state());
+  void anOrderIsPaidOnce() {
+    assertEquals(new Done(Status.PAID), shop.place("ann-1", "visa").join());
+    shop.orders.restart();
+    assertEquals(new Done(Status.PAID), shop.place("ann-1", "visa").join());
+    assertEquals(List.of("ann-1"), shop.charged());
+    assertEquals(Shop.SEATS - 1, shop.stock.state());
   }
 
   @Test
-  void anOrderIsCanceledAfter15Minutes() {
-    system.cut("orders", "payments");
-    String order = shop.orders.call(Orders::place);
+  void aLateChargeIsRefunded() {
+    shop.isProviderDown = true;
+    var reply = shop.place("ann-1", "visa");
     system.advance(Duration.ofMinutes(15));
-    assertEquals(Status.CANCELED, shop.orders.keyedState("orders", Status.class).get(order));
-    assertEquals(Stock.SEATS, shop.stock.state());
+    assertEquals(new Done(Status.CANCELED), reply.join());
+    shop.isProviderDown = false;
+    system.advance(Duration.ofMinutes(1));
+    assertTrue(shop.isRefunded("ann-1"));
   }
 
   @Test
-  void aChargeIsRepeatedAfterACrash() {
-    shop.payments.crashAfterNextCommit();
-    String order = shop.orders.call(Orders::place);
-    system.deliver();
-    assertEquals(Set.of(), shop.charged);
-    shop.payments.restart();
-    system.advance(Duration.ofMinutes(1));
-    assertEquals(Set.of(order), shop.charged);
+  void aRestoreListsTheChargeThatItForgets() {
+    String before = shop.orders.snapshot().id();
+    shop.place("ann-1", "visa").join();
+    shop.orders.restore(before);
+    assertEquals(new Charge("ann-1", "visa"), shop.orders.forgotten().getFirst().message());
+    shop.place("bob-1", "visa").join();
+    assertEquals(List.of("ann-1", "bob-1"), shop.charged());
   }
 
   @Test
@@ -56,15 +58,33 @@ class OrdersTest {
 
   static void scenario(Scenario<Integer, Message> scenario) {
     Shop shop = new Shop(scenario.system());
-    scenario.workload(10, request -> shop.orders.call(Orders::place));
-    scenario.always("no seat is lost or invented", snapshot -> seats(snapshot) == Stock.SEATS);
+    scenario.includeRestores();
+    scenario.workload(
+        20,
+        request -> {
+          int client = scenario.system().random().nextInt(10);
+          shop.place("order-" + client, client == 3 ? "expired" : "visa");
+        });
+    scenario.always("no seat is lost or invented", snapshot -> seats(snapshot) == Shop.SEATS);
+    scenario.atEnd("every request is answered", snapshot -> snapshot.unanswered().isEmpty());
     scenario.atEnd(
-        "no order is left open",
-        snapshot -> orders(snapshot, Status.RESERVING, Status.CHARGING).isEmpty());
-    scenario.atEnd(
-        "exactly the paid orders were charged",
+        "nobody is charged twice",
         snapshot -> {
-          assertEquals(orders(snapshot, Status.PAID), shop.charged);
+          assertEquals(shop.charged().stream().distinct().toList(), shop.charged());
+          return true;
+        });
+    scenario.atEnd(
+        "every paid order was charged",
+        snapshot -> shop.charged().containsAll(orders(snapshot, Status.PAID)));
+    scenario.atEnd(
+        "every charge is paid, refunded or listed as forgotten",
+        snapshot -> {
+          List<Message> forgotten = shop.orders.forgotten().stream().map(Request::message).toList();
+          Set<String> open = new TreeSet<>(shop.charged());
+          open.removeAll(orders(snapshot, Status.PAID));
+          open.removeIf(
+              order -> shop.isRefunded(order) || forgotten.contains(new Charge(order, "visa")));
+          assertEquals(Set.of(), open);
           return true;
         });
   }
@@ -79,8 +99,8 @@ class OrdersTest {
   }
 
   private static Set<String> orders(GlobalSnapshot<Integer, Message> snapshot, Status... wanted) {
-    var orders = snapshot.keyedState("orders", "orders", Status.class);
-    orders.values().retainAll(List.of(wanted));
+    var orders = snapshot.keyedState("orders", "orders", Order.class);
+    orders.values().removeIf(order -> !List.of(wanted).contains(order.status()));
     return new TreeSet<>(orders.keySet());
   }
 }

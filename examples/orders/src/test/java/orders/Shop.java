@@ -2,40 +2,60 @@ package orders;
 
 import cutline.testkit.TestNode;
 import cutline.testkit.TestSystem;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.Set;
-import java.util.TreeSet;
-import orders.Message.Charge;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import orders.Message.*;
 
-/** The three nodes, with a fake gateway. */
+/** The two nodes, with a fake payment provider. */
 final class Shop {
+
+  static final int SEATS = 8;
 
   final TestNode<Integer, Message, Orders> orders;
   final TestNode<Integer, Message, Stock> stock;
-  final TestNode<Integer, Message, Payments> payments;
 
-  /** The orders whose money the gateway has taken, and hasn't returned. */
-  final Set<String> charged = new TreeSet<>();
+  /** What the provider has carried out, by id. */
+  final Map<String, Message> done = new TreeMap<>();
 
-  private final TestSystem<Integer, Message> system;
+  boolean isProviderDown;
 
   Shop(TestSystem<Integer, Message> system) {
-    this.system = system;
-    orders = system.add("orders", Orders::new);
-    stock = system.add("stock", Stock::new);
-    payments = system.add("payments", () -> new Payments(this::gateway));
+    stock = system.add("stock", () -> new Stock(SEATS));
+    orders = system.add("orders", () -> new Orders(Duration.ofMinutes(15)));
+    orders.service("gateway", 4, Duration.ofSeconds(5), this::gateway);
   }
 
-  /** Declines the card of the third order, and accepts everything else. */
-  private void gateway(Message request) {
-    system.log("the gateway gets " + request);
-    boolean isAccepted = !request.order().equals("order-3");
-    if (request instanceof Charge && isAccepted) {
-      charged.add(request.order());
-    } else {
-      charged.remove(request.order());
+  CompletableFuture<Message> place(String key, String card) {
+    return orders.request(key, new Place(card), Duration.ofHours(1));
+  }
+
+  private Message gateway(String id, Message request, Duration age) throws IOException {
+    if (isProviderDown) {
+      throw new IOException("the provider is down");
+    } else if (request instanceof Charge(String order, String card) && card.equals("expired")) {
+      return new Declined(order);
     }
-    payments.runLater(
-        Duration.ofSeconds(2), (app, context) -> app.answered(request, isAccepted, context));
+    done.putIfAbsent(id, request);
+    return request instanceof Charge charge
+        ? new Charged(charge.order())
+        : new Refunded(((Refund) request).order());
+  }
+
+  /** Returns the order of each charge that the provider has made, sorted. */
+  List<String> charged() {
+    return done.values().stream()
+        .filter(Charge.class::isInstance)
+        .map(charge -> ((Charge) charge).order())
+        .sorted()
+        .toList();
+  }
+
+  boolean isRefunded(String order) {
+    return done.values().stream()
+        .anyMatch(each -> each instanceof Refund refund && refund.order().equals(order));
   }
 }

@@ -16,6 +16,9 @@ public interface Application<S, M> {
    * delivered again when you retry it or the node next starts. Later messages from the same sender
    * wait for it. An {@link Error} stops the node, and the next process blocks the channel until you
    * retry or drop the message.
+   *
+   * @param from the name of the node that has sent the message, or of the {@link Service} whose
+   *     answer it is
    */
   void deliver(String from, M message, Context<M> context);
 
@@ -31,6 +34,19 @@ public interface Application<S, M> {
    */
   default void onTimer(String key, Context<M> context) {
     throw new UnsupportedOperationException("for timers, the application needs onTimer");
+  }
+
+  /**
+   * Handles a client's {@linkplain Node#request request}, once for each key. Call {@link
+   * Context#reply} with that key, now or in a later call. If this method throws an exception, its
+   * changes are undone, the client gets the exception, and the key stays unused. An {@link Error}
+   * stops the node, and the next process refuses the key until it is restarted.
+   *
+   * <p>The default throws an {@link UnsupportedOperationException}, which is enough for an
+   * application without clients.
+   */
+  default void onRequest(String key, M request, Context<M> context) {
+    throw new UnsupportedOperationException("for requests, the application needs onRequest");
   }
 
   /**

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The node's next start retries the message, unless it has stopped a process with an {@link
  * Error}, or has {@linkplain NodeBuilder#hangTimeout hung} one.
  *
- * @param from the name of the sender
+ * @param from the name of the sender, or of the {@link Service} that has answered
  * @param messageId identifies the message until the node restarts or is restored; never reused
  * @param message {@code null} if the message can't be decoded; {@link Node#blockedBytes} still
  *     returns it

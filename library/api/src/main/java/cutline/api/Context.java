@@ -4,16 +4,17 @@ import java.time.Instant;
 import java.util.SortedMap;
 
 /**
- * Lets an application send messages, use its keyed state and set timers. Use a context only during
- * the call that it was passed to, and only on the same thread. Outside a call, for example in an
- * {@link #afterCommit} action, its maps and all methods that change something throw an {@link
- * IllegalStateException}.
+ * Lets an application send messages, make and answer requests, use its keyed state and set timers.
+ * Use a context only during the call that it was passed to, and only on the same thread. Outside a
+ * call, for example in an {@link #afterCommit} action, its maps and all methods that change
+ * something throw an {@link IllegalStateException}.
  */
 public interface Context<M> {
 
   /**
    * Sends a message, which arrives exactly once. The message leaves this node only after everything
-   * that the application has done so far is durable.
+   * that the application has done so far is durable. A node can also send to its own {@link #name}:
+   * such a message is delivered in a later call, in order, like any other.
    *
    * @throws RefusedException if the message can't be sent now. If you don't catch the exception,
    *     the current call to the application is undone. Messages sent from {@link
@@ -22,13 +23,48 @@ public interface Context<M> {
    */
   void send(String to, M message);
 
+  /** Returns the name of this node. */
+  default String name() {
+    throw new UnsupportedOperationException("this context has no name");
+  }
+
+  /**
+   * Replies to the client's {@linkplain Node#request request} with this key, once the current call
+   * is committed. The first reply stands, so this method does nothing if the request already has
+   * one, or if this node has no such request.
+   *
+   * @throws IllegalArgumentException if the encoded reply is larger than 55 KiB
+   */
+  default void reply(String key, M reply) {
+    throw new UnsupportedOperationException("this context can't reply");
+  }
+
+  /**
+   * Makes a request to a {@linkplain NodeBuilder#service service}. Once the current call is
+   * committed, the node calls the service until it answers, and then passes the answer to {@link
+   * Application#deliver}, exactly once. Requests run in any order. While a request is unanswered,
+   * making it again with the same key and an equal message does nothing.
+   *
+   * @param key names the effect, in 1 to 200 ASCII characters without spaces. After a restore, your
+   *     application may decide on the same effect again, and must then use the same key and
+   *     message. So derive both from the client's request, never from a counter, a clock or chance
+   * @throws RefusedException if the service has too many unanswered requests. As with {@link
+   *     #send}, requests from {@link Application#deliver} are never refused
+   * @throws IllegalArgumentException if there is no such service, the key is invalid, or the
+   *     encoded request is larger than 55 KiB
+   */
+  default void request(String service, String key, M request) {
+    throw new UnsupportedOperationException("this context has no services");
+  }
+
   /** Returns whether there is a connection to a peer now. You can send messages without one. */
   boolean isConnected(String to);
 
   /**
    * Returns how many messages have been sent to another node but not acknowledged yet, including
    * those that are waiting for a connection. Later messages and snapshots may have to wait for
-   * them, so an application that sends at full speed should keep this number low.
+   * them, so an application that sends at full speed should keep this number low. For this node, it
+   * counts the messages that await delivery, and for a service, the unanswered requests.
    */
   int backlog(String to);
 

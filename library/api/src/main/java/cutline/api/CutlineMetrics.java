@@ -1,9 +1,14 @@
 package cutline.api;
 
+import cutline.api.Gauges.Unanswered;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Micrometer metrics for a node. The tag {@code process} is the node's name.
@@ -19,7 +24,14 @@ import java.util.concurrent.TimeUnit;
  *       acknowledged
  *   <li>{@code cutline.channel.blocked}: for each {@code peer}, 1 if the channel from it is
  *       blocked, otherwise 0
+ *   <li>{@code cutline.clients.unanswered}: the clients' requests that have no reply
+ *   <li>{@code cutline.clients.age}: the seconds since the oldest of them was made; 0 if there is
+ *       none
+ *   <li>{@code cutline.service.unanswered} and {@code cutline.service.age}: the same for the
+ *       requests to each {@code service}
  * </ul>
+ *
+ * <p>The channels' metrics also list the node itself and each service as a {@code peer}.
  */
 public final class CutlineMetrics implements MeterBinder {
 
@@ -41,8 +53,13 @@ public final class CutlineMetrics implements MeterBinder {
         Gauge.builder("cutline.snapshot.age", node, CutlineMetrics::age).baseUnit("seconds"));
     bind(
         registry,
-        Gauge.builder("cutline.timer.lag", node, CutlineMetrics::lag).baseUnit("seconds"));
-    for (String peer : node.others) {
+        Gauge.builder("cutline.timer.lag", node, each -> since(each.gauges.earliestTimer))
+            .baseUnit("seconds"));
+    bindRequests(registry, "cutline.clients", "", Tags.empty());
+    node.services.forEach(
+        service -> bindRequests(registry, "cutline.service", service, Tags.of("service", service)));
+    for (String peer :
+        Stream.of(node.others, Set.of(node.name), node.services).flatMap(Set::stream).toList()) {
       bind(
           registry,
           Gauge.builder(
@@ -60,14 +77,28 @@ public final class CutlineMetrics implements MeterBinder {
     }
   }
 
+  private void bindRequests(MeterRegistry registry, String prefix, String service, Tags tags) {
+    Function<Gauges, Unanswered> measured =
+        gauges -> gauges.unanswered.getOrDefault(service, Unanswered.NONE);
+    bind(
+        registry,
+        Gauge.builder(prefix + ".unanswered", node.gauges, all -> measured.apply(all).count())
+            .tags(tags));
+    bind(
+        registry,
+        Gauge.builder(prefix + ".age", node.gauges, all -> since(measured.apply(all).oldest()))
+            .tags(tags)
+            .baseUnit("seconds"));
+  }
+
   private void bind(MeterRegistry registry, Gauge.Builder<?> gauge) {
     gauge.tag("process", node.name);
     registry.remove(gauge.register(registry));
     gauge.register(registry);
   }
 
-  private static double lag(Node<?, ?, ?> node) {
-    return Math.max(0, System.currentTimeMillis() / 1e3 - node.gauges.earliestTimer / 1e9);
+  private static double since(long time) {
+    return Math.max(0, System.currentTimeMillis() / 1e3 - time / 1e9);
   }
 
   private static double age(Node<?, ?, ?> node) {

@@ -9,6 +9,14 @@ import java.util.concurrent.ConcurrentHashMap;
 /** What a node has last measured, for other threads to read. */
 final class Gauges {
 
+  /** How many requests wait, and when the oldest was made, like {@link #earliestTimer}. */
+  record Unanswered(int count, long oldest) {
+    static final Unanswered NONE = new Unanswered(0, NEVER);
+  }
+
+  /** By service. The clients' requests have the empty name. */
+  final Map<String, Unanswered> unanswered = new ConcurrentHashMap<>();
+
   final Map<String, Long> backlogs = new ConcurrentHashMap<>();
   final Map<String, Boolean> blocked = new ConcurrentHashMap<>();
 

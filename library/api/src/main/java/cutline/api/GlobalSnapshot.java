@@ -12,9 +12,9 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
 /**
- * A consistent snapshot of a whole system: the state, keyed state and timers of every process, and
- * the messages in flight. A snapshot is immutable. To start a new system from it, {@link #save} it
- * and pass the file to {@link NodeBuilder#startFrom}.
+ * A consistent snapshot of a whole system: the state, keyed state and timers of every process, the
+ * messages in flight, and the unanswered requests. A snapshot is immutable. To start a new system
+ * from it, {@link #save} it and pass the file to {@link NodeBuilder#startFrom}.
  *
  * @param <S> the type of the application's state
  * @param <M> the type of the application's messages
@@ -35,8 +35,17 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
 
   /**
    * Returns the messages in flight, sorted by sender and receiver, and then in order of arrival.
+   * They include the answers of services that the application has not accepted yet.
    */
   List<InFlight<M>> inFlight();
+
+  /**
+   * Returns the clients' requests that have no reply, and the requests to services that have no
+   * answer, sorted by node and then oldest first.
+   *
+   * @throws IllegalArgumentException if the codec can't decode one
+   */
+  List<Request<M>> unanswered();
 
   /**
    * Returns a copy of one of a process's maps, which is empty if the process never used the name.
@@ -81,7 +90,8 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
    * Returns a snapshot in which a process has left, and another has taken over its state, its keyed
    * state, its timers and its messages. The heir receives the messages that were in flight to the
    * leaving process, and counts as the sender of those that were in flight from it. So the heir may
-   * receive messages from itself.
+   * receive messages from itself. It also inherits the requests and the kept replies, so give it
+   * the same services. If both know a request's key, the heir's entry stays.
    *
    * @param merge combines the heir's state (the first argument) with that of the leaving process
    * @throws IllegalArgumentException if these aren't two processes in this snapshot, or if both
@@ -91,10 +101,11 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
   GlobalSnapshot<S, M> without(String leaving, String heir, BinaryOperator<S> merge);
 
   /**
-   * Returns a snapshot in a new format, with each state and message converted. Keyed state keeps
-   * its encoding. If its format or the codec changes, read {@linkplain #keyedStateNames each map}
-   * from this snapshot, and pass the converted values to the new snapshot's {@link
-   * #withKeyedState}.
+   * Returns a snapshot in a new format, with each state, message, request and kept reply converted.
+   * Requests to services keep their ids, and a client's kept key then counts as a repeat with any
+   * message. Keyed state keeps its encoding. If its format or the codec changes, read {@linkplain
+   * #keyedStateNames each map} from this snapshot, and pass the converted values to the new
+   * snapshot's {@link #withKeyedState}.
    */
   <T, N> GlobalSnapshot<T, N> convert(
       Codec<T, N> newCodec, Function<S, T> newState, Function<M, N> newMessage);

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The codec that {@link Codec#json} returns. */
 final class JsonCodec<S, M> implements Shortcuts.Rewriting<S, M> {
@@ -14,6 +15,9 @@ final class JsonCodec<S, M> implements Shortcuts.Rewriting<S, M> {
   private final Map<Class<?>, JsonFormat> formats = new ConcurrentHashMap<>();
   private final Function<Class<?>, JsonFormat> newFormat;
   private final boolean checksContent;
+
+  /** Created at the first use, because most programs make no requests. */
+  private volatile @Nullable CanonicalJson canonical;
 
   JsonCodec(Class<S> state, Class<M> message) {
     this(state, message, JsonFormat::new, true);
@@ -45,6 +49,16 @@ final class JsonCodec<S, M> implements Shortcuts.Rewriting<S, M> {
   @Override
   public byte[] encodeMessage(M value) {
     return encodeValue(value, message);
+  }
+
+  @Override
+  public byte[] canonicalForm(M value) {
+    CanonicalJson form = canonical;
+    if (form == null) {
+      form = new CanonicalJson(message);
+      canonical = form;
+    }
+    return form.of(value);
   }
 
   @Override

@@ -100,7 +100,7 @@ final class JsonFormat {
     sharesLabels =
         !parts.constants().stream()
             .allMatch(each -> labels.add(List.of(each.getDeclaringClass(), each.toString())));
-    JsonMapper mapper = mapper(factory(parts.hasMap()));
+    JsonMapper mapper = mapper(factory(parts.hasMap())).build();
     labelReader = mapper.readerFor(type).with(EnumFeature.READ_ENUMS_USING_TO_STRING);
     nameReader = labelReader.without(EnumFeature.READ_ENUMS_USING_TO_STRING);
     labelWriter = mapper.writerFor(type).with(EnumFeature.WRITE_ENUMS_USING_TO_STRING);
@@ -108,7 +108,7 @@ final class JsonFormat {
   }
 
   /** Whether a value can be read must not depend on what has been read before. */
-  private static JsonFactory factory(boolean hasMap) {
+  static JsonFactory factory(boolean hasMap) {
     return JsonFactory.builder()
         // It is always UTF-8. On JDK 25.0.3, the compiled detection fails for a single byte.
         .disable(JsonFactory.Feature.CHARSET_DETECTION)
@@ -125,7 +125,7 @@ final class JsonFormat {
         .build();
   }
 
-  private static JsonMapper mapper(JsonFactory factory) {
+  static JsonMapper.Builder mapper(JsonFactory factory) {
     return JsonMapper.builder(factory)
         // Values saved by an older version of the application may lack new fields.
         .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
@@ -144,8 +144,7 @@ final class JsonFormat {
                 .setValueInstantiators(new JsonRecords())
                 .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
                 .addAbstractTypeMapping(Queue.class, ArrayDeque.class)
-                .addAbstractTypeMapping(Deque.class, ArrayDeque.class))
-        .build();
+                .addAbstractTypeMapping(Deque.class, ArrayDeque.class));
   }
 
   /** Skips an unknown field only if it is null. Any other value would be lost. */

@@ -15,7 +15,7 @@ final class LimitedLog {
   private final Map<Object, Integer> counts = new HashMap<>();
   private long periodStart = System.nanoTime();
 
-  void log(Object kind, Level level, String sentence, @Nullable Exception cause) {
+  void log(Object kind, Level level, String sentence, @Nullable Throwable cause) {
     if (System.nanoTime() - periodStart > PERIOD) {
       periodStart = System.nanoTime();
       counts.clear();

@@ -2,10 +2,13 @@ package cutline.api;
 
 import cutline.api.RefusedException.Reason;
 import cutline.api.internal.Adapters;
+import cutline.api.internal.SavedRequests;
 import cutline.api.internal.Snapshots;
 import cutline.core.SnapshotId;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Progress;
+import cutline.runtime.RequestSettings;
+import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.listener.DecidedSnapshot;
 import cutline.runtime.listener.HaltCause;
 import cutline.runtime.listener.NodeListener;
@@ -72,6 +75,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   final String name;
   private final A application;
+  private final Codec<S, M> codec;
+  private final RequestSettings<M> settings;
   private final Store store;
   private final Watchdog watchdog;
   private final Network network;
@@ -82,12 +87,14 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   private final Snapshots<S, M> snapshots;
   private final Connections connections;
   final Set<String> others;
+  final Set<String> services;
   final Gauges gauges = new Gauges();
 
   Node(
       NodeConfig config,
       A application,
       Codec<S, M> codec,
+      RequestSettings<M> settings,
       Store store,
       Watchdog watchdog,
       Network network,
@@ -96,6 +103,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
       throws Store.StoreException {
     this.name = config.name();
     this.application = application;
+    this.codec = codec;
+    this.settings = settings;
+    this.services = settings.services().keySet();
     this.store = store;
     this.watchdog = watchdog;
     this.others = new TreeSet<>(config.topology().names());
@@ -106,7 +116,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     engine =
         new Engine<>(
             config,
-            Adapters.toRuntime(application, CLOCK),
+            Adapters.toRuntime(application, settings, CLOCK),
             Adapters.toRuntime(codec),
             store,
             transport,
@@ -143,6 +153,38 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /** Like {@link #call}, for an action without a result. */
   public CompletableFuture<@Nullable Void> run(BiConsumer<A, Context<M>> action) {
     return requests.apply(access -> action.accept(application, Adapters.toApi(access, CLOCK)));
+  }
+
+  /**
+   * Passes a client's request to {@link Application#onRequest}, unless this node already knows its
+   * key. Every repeat gets the first {@linkplain Context#reply reply}, also after a crash or a
+   * takeover, for as long as the node {@linkplain NodeBuilder#keepReplies keeps} it. So after a
+   * {@link RefusedException} or an {@link OutcomeUnknownException}, repeat the request, at the same
+   * node. Only a {@link #restore} forgets a key early.
+   *
+   * @param key chosen by the client, and unique among all clients of this node: 1 to 200 ASCII
+   *     characters without spaces, such as a UUID
+   * @param message up to 55 KiB when encoded
+   * @param timeout how long to wait for the reply, from zero to one day
+   * @return a future with the reply, once that is durable. It fails with a {@link
+   *     KeyReusedException} if the key came with another message first, with an {@link
+   *     IllegalArgumentException} for an invalid key or message, and with the handler's exception
+   *     if that throws one. If the timeout, a restore or the node's end comes first, it fails with
+   *     an {@link OutcomeUnknownException}
+   * @throws IllegalArgumentException if the timeout is out of range
+   */
+  public CompletableFuture<M> request(String key, M message, Duration timeout) {
+    return requests.ask(key, message, timeout);
+  }
+
+  /**
+   * Returns the requests to services that a {@link #restore} has forgotten at this node, oldest
+   * first. They were made after the snapshot, so the services may have carried them out, but the
+   * application no longer knows of them. A request leaves the list when the application makes it
+   * again, or once the restore is older than the time for {@link NodeBuilder#keepReplies}.
+   */
+  public CompletableFuture<List<Request<M>>> forgotten() {
+    return requests.read(access -> SavedRequests.forgotten(access, codec));
   }
 
   /**
@@ -345,6 +387,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     OutcomeUnknownException unknown = new OutcomeUnknownException(reason);
     engine.abandon(unknown);
     snapshotActions.abandon(unknown);
+    settings.services().values().forEach(service -> service.runner().close());
     store.stopWaiting();
     try (Store freed = freesResources ? store : null) {
       if (freed != null) {
@@ -373,6 +416,20 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     @Override
     public void measuredTimers(long earliest) {
       gauges.earliestTimer = earliest;
+    }
+
+    @Override
+    public void measuredRequests(String service, int unanswered, long oldest) {
+      gauges.unanswered.put(service, new Gauges.Unanswered(unanswered, oldest));
+    }
+
+    @Override
+    public void attemptFailed(String service, String id, Throwable cause) {
+      String sentence =
+          "%s has not answered the request %s, so %s tries again later: %s"
+              .formatted(service, id, name, Untrusted.line(cause.toString()));
+      boolean isBug = cause instanceof RuntimeException || cause instanceof Error;
+      problems.log("service " + service, Level.WARNING, sentence, isBug ? cause : null);
     }
 
     @Override

@@ -6,6 +6,8 @@ import cutline.netty.NettyNetwork;
 import cutline.postgres.PostgresStore;
 import cutline.postgres.Schema;
 import cutline.rocksdb.WaitingStore;
+import cutline.runtime.EngineService;
+import cutline.runtime.RequestSettings;
 import cutline.runtime.files.UserKey;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.store.Store;
@@ -42,6 +44,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   private @Nullable Path snapshot;
   private @Nullable Credentials credentials;
   private @Nullable Codec<S, M> codec;
+  private RequestSettings<M> settings = RequestSettings.defaults();
 
   private interface StoreOpener {
     Store open(Consumer<String> report, NettyNetwork network) throws Store.StoreException;
@@ -267,6 +270,36 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   /**
+   * Adds a service, which the application can call with {@link Context#request}.
+   *
+   * @param name the sender of the service's answers: 1 to 40 ASCII letters, digits, {@code _},
+   *     {@code .} or {@code -}. No node may have the same name. Stored requests and their ids refer
+   *     to it, so don't change it
+   * @param limit how many attempts may run at once, from 1 to 1,000
+   * @param timeout after how long an attempt is interrupted and counts as failed; at most a day
+   * @throws IllegalArgumentException if the name is taken, or an argument is out of range
+   */
+  public NodeBuilder<S, M, A> service(
+      String name, int limit, Duration timeout, Service<M> service) {
+    var threads = new ServiceThreads<>(name, limit, Objects.requireNonNull(service));
+    settings = settings.withService(name, new EngineService<>(limit, timeout, threads));
+    return this;
+  }
+
+  /**
+   * Sets how long the node keeps each reply to a {@linkplain Node#request request}, and lists the
+   * requests that a restore has {@linkplain Node#forgotten forgotten}; by default, 24 hours. It may
+   * keep them a tenth longer. After that, the same key counts as a new request. While the replies
+   * fill a quarter of the heap, new keys are refused with {@link RefusedException.Reason#BUSY}.
+   *
+   * @throws IllegalArgumentException unless the time is from a second to 3,650 days
+   */
+  public NodeBuilder<S, M, A> keepReplies(Duration time) {
+    settings = settings.withRetention(time);
+    return this;
+  }
+
+  /**
    * Starts the node, or resumes it if it has run before.
    *
    * <p>This method doesn't wait for the peers, but the node first runs a <em>start-up check</em>. A
@@ -315,6 +348,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
           name
               + " needs a place for its state: call store(directory), or inMemory() if it may be lost");
     }
+    settings.requireOtherNames(peers.keySet());
+    settings.requireOtherNames(List.of(name));
     InetSocketAddress address = address();
     NettyNetwork network = network();
     try {
@@ -323,7 +358,16 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
       }
       Store store = storeChoice.opener().open(line -> Node.LOG.log(Level.WARNING, line), network);
       var node =
-          new NodeStart<>(system, name, application, chosen, peers, address, snapshot, hangTimeout)
+          new NodeStart<>(
+                  system,
+                  name,
+                  application,
+                  chosen,
+                  settings,
+                  peers,
+                  address,
+                  snapshot,
+                  hangTimeout)
               .run(network, store, storeChoice.description());
       if (isStandby) {
         Node.LOG.log(Level.INFO, "{0} is now owned by this process", name);

@@ -5,6 +5,7 @@ import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeConfig.Probes;
+import cutline.runtime.RequestSettings;
 import cutline.runtime.network.Network;
 import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.Watchdog;
@@ -33,6 +34,7 @@ record NodeStart<S, M, A extends Application<S, M>>(
     String name,
     A application,
     Codec<S, M> codec,
+    RequestSettings<M> settings,
     Map<String, List<InetSocketAddress>> peers,
     InetSocketAddress address,
     @Nullable Path snapshot,
@@ -78,7 +80,8 @@ record NodeStart<S, M, A extends Application<S, M>>(
     Map<String, List<InetSocketAddress>> others = new TreeMap<>(peers);
     others.put(name, duplicates);
     PeerAddresses transport = new PeerAddresses(network, others, PeerAddresses::resolve);
-    return new Node<>(config, application, codec, store, watchdog, network, transport, endpoint);
+    return new Node<>(
+        config, application, codec, settings, store, watchdog, network, transport, endpoint);
   }
 
   /**

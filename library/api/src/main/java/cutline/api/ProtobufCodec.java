@@ -96,6 +96,12 @@ final class ProtobufCodec<S, M> implements Shortcuts.SelfChecking<S, M> {
     return encode(value, message, MAX_NESTING);
   }
 
+  /** The encoding already leaves out unset fields. The deterministic one also sorts maps. */
+  @Override
+  public byte[] canonicalForm(M value) {
+    return Generated.write((Message) value, /* sortsMaps= */ true);
+  }
+
   @Override
   public M decodeMessage(byte[] bytes) throws IOException {
     return decode(bytes, message, MAX_NESTING);
@@ -275,11 +281,18 @@ final class ProtobufCodec<S, M> implements Shortcuts.SelfChecking<S, M> {
 
     @Override
     public byte[] write(Object value) {
-      Message message = (Message) value;
+      return write((Message) value, /* sortsMaps= */ false);
+    }
+
+    static byte[] write(Message message, boolean sortsMaps) {
       byte[] bytes = new byte[1 + message.getSerializedSize()];
       bytes[0] = MESSAGE;
+      CodedOutputStream out = CodedOutputStream.newInstance(bytes, 1, bytes.length - 1);
+      if (sortsMaps) {
+        out.useDeterministicSerialization();
+      }
       try {
-        message.writeTo(CodedOutputStream.newInstance(bytes, 1, bytes.length - 1));
+        message.writeTo(out);
       } catch (IOException e) {
         throw new AssertionError("the array has the message's size", e);
       }

@@ -6,13 +6,14 @@ public final class RefusedException extends RuntimeException {
   /** Why a request was refused. */
   public enum Reason {
     /**
-     * Too many calls are waiting, a restore or too many snapshots are running, the nodes don't all
-     * have the same peers, or a channel is blocked or holds too much for a snapshot.
+     * Too many calls are waiting, kept replies fill their share of the heap, a restore or too many
+     * snapshots are running, the nodes don't all have the same peers, or a channel is blocked or
+     * holds too much for a snapshot.
      */
     BUSY,
     /**
-     * The receiver hasn't acknowledged 65,536 messages, or 64 MiB, or its replies have filled
-     * another channel. Try again later.
+     * The receiver hasn't acknowledged 65,536 messages, or 64 MiB, a service hasn't answered as
+     * many requests, or the receiver's replies have filled another channel. Try again later.
      */
     CHANNEL_FULL,
     /** This node's disk is full. The node continues by itself once there is room. */
@@ -29,7 +30,10 @@ public final class RefusedException extends RuntimeException {
     TIMED_OUT,
     /** There is no such restorable snapshot, blocked message or blocked timer. */
     NOT_FOUND,
-    /** The snapshot, restore or delivery started, but had to be abandoned. */
+    /**
+     * The snapshot, restore or delivery started, but had to be abandoned, or the request has
+     * stopped an earlier process.
+     */
     FAILED,
     /**
      * This node's store is stale: it is empty, or an old copy. Start the node from its newest

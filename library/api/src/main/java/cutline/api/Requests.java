@@ -2,6 +2,7 @@ package cutline.api;
 
 import cutline.api.RefusedException.Reason;
 import cutline.api.internal.Adapters;
+import cutline.runtime.ClientRequest;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.node.Engine;
 import cutline.runtime.node.NodeAccess;
@@ -34,6 +35,18 @@ final class Requests<S, M> {
 
   /** A few threads, so that one slow callback doesn't delay all other results. */
   private static final int RESULT_THREADS = 4;
+
+  /** Decides how a request fails when the node stops. */
+  private enum Kind {
+    /** It changes nothing, so its outcome is never unknown. */
+    QUERY,
+
+    /** It is refused, unless the engine has already called its outcome unknown. */
+    CHANGE,
+
+    /** It may be committed and waiting for its reply, so its outcome is unknown. */
+    KEYED
+  }
 
   private final Engine<S, M> engine;
 
@@ -84,7 +97,7 @@ final class Requests<S, M> {
 
   /** Runs an action that may change something on the node's thread. */
   <T extends @Nullable Object> CompletableFuture<T> change(Function<NodeAccess<S, M>, T> action) {
-    return start(Need.LASTING_STATE, false, () -> engine.call(Need.LASTING_STATE, action));
+    return start(Need.LASTING_STATE, Kind.CHANGE, () -> engine.call(Need.LASTING_STATE, action));
   }
 
   /** Like {@link #change}, for an action without a result. */
@@ -95,25 +108,54 @@ final class Requests<S, M> {
     });
   }
 
+  /**
+   * See {@link Node#request}. The timeout ends the caller's wait at once, but the request counts as
+   * pending until the node's thread has taken it. Otherwise, a hung node's mailbox could grow
+   * without limit.
+   */
+  CompletableFuture<M> ask(String key, M message, Duration timeout) {
+    long delay = Adapters.requireTimeout(timeout);
+    ClientRequest request = new ClientRequest(key);
+    CompletableFuture<M> reply = new CompletableFuture<>();
+    CompletableFuture<M> promise =
+        start(
+            Need.LASTING_STATE,
+            Kind.KEYED,
+            () ->
+                engine
+                    .call(
+                        Need.LASTING_STATE,
+                        request,
+                        access -> {
+                          access.accept(request, message, reply);
+                          return reply;
+                        })
+                    .thenCompose(Function.identity()));
+    Runnable expire = () -> promise.completeExceptionally(Adapters.noReply(key, timeout));
+    Future<?> task = timer.schedule(() -> results.execute(expire), delay, TimeUnit.NANOSECONDS);
+    var unused =
+        promise.whenComplete((result, failure) -> {
+          task.cancel(false);
+          reply.cancel(false); // The caller may have given up.
+        });
+    return promise;
+  }
+
   /** Starts a request that changes nothing, and has steps of its own, such as a snapshot. */
   <T extends @Nullable Object> CompletableFuture<T> query(
       Need need, Supplier<CompletableFuture<T>> request) {
-    return start(need, true, request);
+    return start(need, Kind.QUERY, request);
   }
 
   /** Like {@link #query}, for a restore. */
   <T extends @Nullable Object> CompletableFuture<T> command(
       Supplier<CompletableFuture<T>> request) {
-    return start(Need.CURRENT_STATE, false, request);
+    return start(Need.CURRENT_STATE, Kind.CHANGE, request);
   }
 
-  /**
-   * Starts a request, unless it is refused on arrival.
-   *
-   * @param isQuery whether the request changes nothing, so that its outcome is never unknown
-   */
+  /** Starts a request, unless it is refused on arrival. */
   private <T extends @Nullable Object> CompletableFuture<T> start(
-      Need need, boolean isQuery, Supplier<CompletableFuture<T>> request) {
+      Need need, Kind kind, Supplier<CompletableFuture<T>> request) {
     if (engine.isEngineThread()) {
       throw new IllegalStateException(
           "an application must not call its own node: use the context instead, and never block");
@@ -123,7 +165,7 @@ final class Requests<S, M> {
       return CompletableFuture.failedFuture(Adapters.forUser(refusal));
     }
 
-    Pending<T> added = new Pending<>(request.get(), isQuery);
+    Pending<T> added = new Pending<>(request.get(), kind);
     pending.add(added);
     var unused = added.source.whenCompleteAsync(added::passOn, results);
     if (hasEnded.get()) {
@@ -136,11 +178,11 @@ final class Requests<S, M> {
   private final class Pending<T extends @Nullable Object> {
     final CompletableFuture<T> source;
     final CompletableFuture<T> promise = new CompletableFuture<>();
-    final boolean isQuery;
+    final Kind kind;
 
-    Pending(CompletableFuture<T> source, boolean isQuery) {
+    Pending(CompletableFuture<T> source, Kind kind) {
       this.source = source;
-      this.isQuery = isQuery;
+      this.kind = kind;
     }
 
     void passOn(T value, @Nullable Throwable failure) {
@@ -150,12 +192,15 @@ final class Requests<S, M> {
       } else {
         Throwable cause = Adapters.forUser(failure);
         promise.completeExceptionally(
-            isQuery && cause instanceof OutcomeUnknownException ? stopped() : cause);
+            kind == Kind.QUERY && cause instanceof OutcomeUnknownException ? stopped() : cause);
       }
     }
 
     void end() {
-      source.completeExceptionally(stopped());
+      source.completeExceptionally(
+          kind == Kind.KEYED
+              ? new OutcomeUnknownException(stopped().getMessage() + "")
+              : stopped());
       Thread closing = Thread.currentThread(); // The callbacks run before close() returns.
       ClassLoader own = closing.getContextClassLoader();
       closing.setContextClassLoader(loader);

@@ -9,6 +9,7 @@ import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeConfig.Probes;
+import cutline.runtime.RequestSettings;
 import cutline.runtime.listener.NodeListener;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.node.Engine;
@@ -153,7 +154,7 @@ class ChangedTypeTest {
           new Engine<>(
               NodeConfig.of("system", "A", Topology.complete(List.of("A", "B"), ChannelOrder.FIFO))
                   .with(Probes.SKIPPED),
-              Adapters.toRuntime(recorder, InstantSource.system()),
+              Adapters.toRuntime(recorder, RequestSettings.defaults(), InstantSource.system()),
               Adapters.toRuntime(codec),
               store,
               (_, _) -> {},

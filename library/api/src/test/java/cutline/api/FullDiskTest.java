@@ -8,6 +8,7 @@ import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.netty.ConnectionLimits;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.RequestSettings;
 import cutline.runtime.node.Endpoint;
 import cutline.runtime.node.Watchdog;
 import cutline.runtime.store.Batch;
@@ -57,6 +58,7 @@ class FullDiskTest {
             NodeConfig.of("system", "A", Topology.complete(List.of("A"), ChannelOrder.FIFO)),
             new CutlineTest.Counter(),
             Codec.json(CutlineTest.Counter.State.class, Integer.class),
+            RequestSettings.defaults(),
             disk,
             new Watchdog("A", disk, Duration.ofSeconds(30), Node.LOG),
             new TcpNetwork(1, ConnectionLimits.DEFAULT, null),

@@ -12,6 +12,8 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the Java code in the library's pages in docs/use. */
 class GuideTest {
@@ -21,22 +23,24 @@ class GuideTest {
   private static final Path FAILOVER = TUTORIAL.resolveSibling("failover.md");
   private static final Path REFERENCE = TUTORIAL.resolveSibling("library-reference.md");
 
-  @Test
+  @ParameterizedTest
+  @CsvSource({"library.md, 40", "requests.md, 50"})
   @Tag("long")
-  void theFirstProgramPrintsWhatTheGuideSays(@TempDir Path directory) throws Exception {
-    String guide = Files.readString(TUTORIAL);
+  void theFirstProgramPrintsWhatTheGuideSays(String page, int maxLines, @TempDir Path directory)
+      throws Exception {
+    String guide = Files.readString(TUTORIAL.resolveSibling(page));
     Matcher blocks = Pattern.compile("(?s)```java\n(.*?)```.*?```\n(.*?)\n```").matcher(guide);
     assertThat(blocks.find()).isTrue();
-    assertThat(blocks.group(1).lines()).hasSizeLessThanOrEqualTo(40);
+    assertThat(blocks.group(1).lines()).hasSizeLessThanOrEqualTo(maxLines);
     List<String> ports = Nodes.freePorts(2);
     Files.writeString(
-        directory.resolve("Wallet.java"),
-        blocks.group(1).replace(":7101", ":" + ports.get(0)).replace(":7102", ":" + ports.get(1)));
+        directory.resolve("Program.java"),
+        blocks.group(1).replace("7101", ports.get(0)).replace("7102", ports.get(1)));
     Path output = directory.resolve("output");
     String java = System.getProperty("java.home") + "/bin/java";
     String classes = System.getProperty("java.class.path");
     Process program =
-        new ProcessBuilder(java, "--source", "21", "-cp", classes, "Wallet.java")
+        new ProcessBuilder(java, "--source", "21", "-cp", classes, "Program.java")
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())

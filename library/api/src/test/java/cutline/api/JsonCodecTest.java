@@ -12,6 +12,7 @@ import cutline.api.internal.Adapters;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.RequestSettings;
 import cutline.runtime.listener.NodeListener;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.node.Engine;
@@ -281,7 +282,7 @@ class JsonCodecTest {
     Engine<T, T> engine =
         new Engine<>(
             NodeConfig.of("system", "A", pair),
-            Adapters.toRuntime(keeper, InstantSource.system()),
+            Adapters.toRuntime(keeper, RequestSettings.defaults(), InstantSource.system()),
             Adapters.toRuntime(Codec.json(type, type)),
             store,
             (_, _) -> {},

@@ -16,4 +16,12 @@ public record ChannelLimits(int inMemory, int backlog, int undelivered) {
 
   /** The limits of every process outside of tests. */
   public static final ChannelLimits DEFAULT = new ChannelLimits(80_000, 65_536, 1_000);
+
+  /** The size at which a backlog is full, however few messages it has. */
+  public static final long BACKLOG_BYTES = 64 * 1024 * 1024;
+
+  /** Returns whether a backlog makes its sender refuse new work. */
+  public boolean isFull(long messages, long bytes) {
+    return messages >= backlog || bytes >= BACKLOG_BYTES;
+  }
 }

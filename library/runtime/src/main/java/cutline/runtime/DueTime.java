@@ -13,11 +13,11 @@ public record DueTime(long nanos) {
   /** The name of the keyed state that holds the timers. */
   public static final String MAP = "cutline.timers";
 
-  /** Throws an {@link IllegalArgumentException} if the name of a map is that of the timers. */
+  /** Throws an {@link IllegalArgumentException} if the name of a map is reserved. */
   public static void requireOtherMap(String name) {
-    if (name.equals(MAP)) {
+    if (name.equals(MAP) || RequestMaps.isReserved(name)) {
       throw new IllegalArgumentException(
-          "the name '%s' is reserved: choose another for your keyed state".formatted(MAP));
+          "the name '%s' is reserved: choose another for your keyed state".formatted(name));
     }
   }
 

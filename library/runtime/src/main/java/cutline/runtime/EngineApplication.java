@@ -49,8 +49,17 @@ public interface EngineApplication<S, M> {
    */
   default void onTimer(String key, Sender<M> sender) {}
 
+  /** Called for a client's request whose key is new. If it throws an exception, it is undone. */
+  default void onRequest(String key, M request, Sender<M> sender) {}
+
+  /** Returns the application's services, and how long replies are kept. These must not change. */
+  default RequestSettings<M> requestSettings() {
+    return RequestSettings.defaults();
+  }
+
   /**
-   * Returns the time that timers follow, in nanoseconds. It may jump in either direction.
+   * Returns the time that timers and replies follow, in nanoseconds. It may jump in either
+   * direction.
    *
    * @param now the time as in {@link #tick}, whose origin may change at a restart
    */

@@ -18,6 +18,9 @@ public final class EngineRefusedException extends RuntimeException {
     TIMED_OUT,
     /** The snapshot can't be restored, or the message isn't blocked. */
     NOT_FOUND,
+    /** A client has used the same key for another request. */
+    KEY_REUSED,
+
     /** The work started, but had to be abandoned. */
     FAILED,
     /** This process's store is stale: a peer remembers something that it lacks. */

@@ -19,6 +19,21 @@ public interface Sender<M> {
    */
   void send(String to, M message);
 
+  /** Returns the name of this process. The bank doesn't need this, or the next two methods. */
+  default String name() {
+    throw new UnsupportedOperationException();
+  }
+
+  /** Replies to a client's request. The API's {@code Context} has the rules. */
+  default void reply(String key, M reply) {
+    throw new UnsupportedOperationException();
+  }
+
+  /** Makes a request to an {@link EngineService}. The API's {@code Context} has the rules. */
+  default void request(String service, String key, M request) {
+    throw new UnsupportedOperationException();
+  }
+
   /** Returns whether there is a connection to a peer now. You can send messages without one. */
   boolean isConnected(String to);
 

@@ -3,10 +3,10 @@ package cutline.runtime;
 import java.util.List;
 
 /**
- * A message or a timer that makes the engine call the application.
+ * A message, a timer or a {@link ClientRequest} that makes the engine call the application.
  *
- * <p>Both are durable. If a handler crashes or hangs the process, the next process would run it
- * again, and fail in the same way. We call such a message or timer <i>poison</i>. The failing
+ * <p>Each outlives a process. If a handler crashes or hangs the process, the next process would run
+ * it again, and fail in the same way. We call such a message or timer <i>poison</i>. The failing
  * process commits a <i>poison record</i> for it, and later processes block it until a user steps
  * in.
  */

@@ -51,6 +51,7 @@ final class Faults<S, M> {
   private final double crashRate;
   private final double cutRate;
   private final double stallRate;
+  private final double serviceRate;
   private final Map<String, Integer> calls = new HashMap<>();
 
   /** For each outage, the action that ends it. */
@@ -73,6 +74,7 @@ final class Faults<S, M> {
     this.crashRate = pick(random, RATES);
     this.cutRate = pick(random, RATES);
     this.stallRate = pick(random, RATES);
+    this.serviceRate = pick(random, RATES);
   }
 
   /** Ends all outages, including those that the test has caused, and lets the nodes connect. */
@@ -162,6 +164,23 @@ final class Faults<S, M> {
       answer.run();
     } else {
       planRepair(late, answer);
+    }
+  }
+
+  /** Carries an attempt to a service, or its answer, and may lose, delay or double it. */
+  void carry(String kind, String what, Runnable arrival) {
+    int count = calls.merge(kind, 1, Integer::sum);
+    Random fault =
+        choices.maybe(FAULT, choices.numbers(kind), isOver ? 0 : 2 * serviceRate / count);
+    String fate = fault == null ? null : pick(fault, List.of("lost", "held up", "doubled"));
+    if (fate == null || fate.equals("doubled")) {
+      world.scheduler.after(delay(kind), arrival);
+    }
+    if (fault != null) {
+      world.log("service fault", what + " is " + fate);
+      if (!"lost".equals(fate)) {
+        planRepair(fault, arrival);
+      }
     }
   }
 

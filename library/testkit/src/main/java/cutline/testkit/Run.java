@@ -1,10 +1,12 @@
 package cutline.testkit;
 
 import cutline.api.GlobalSnapshot;
+import cutline.api.Request;
 import cutline.runtime.encoding.Untrusted;
 import cutline.testkit.Choices.Choice;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -160,6 +162,14 @@ final class Run<S, M> {
                     "%s from %s to %s"
                         .formatted(Descriptions.text(each.message()), each.from(), each.to()))
                 .toList());
+    for (Request<M> request : snapshot.unanswered()) {
+      line.accept(
+          "unanswered: %s from %s to %s"
+              .formatted(
+                  Descriptions.text(request.message()),
+                  request.service() == null ? "the client '" + request.id() + "'" : request.node(),
+                  Objects.requireNonNullElse(request.service(), request.node())));
+    }
     return text.toString();
   }
 }

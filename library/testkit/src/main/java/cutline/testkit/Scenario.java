@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Your code sets up the {@link #system}, without faults.
  *   <li>The {@link #workload} runs amid delays, crashes, pauses, cut or stalled connections, and
- *       late answers. Some of these outages outlast the timers that the program has set.
+ *       lost, late or doubled attempts and answers. Some of these outages outlast the timers that
+ *       the program has set.
  *   <li>The nodes that are down restart, all other outages end, and the system gets {@linkplain
  *       #settleFor time to settle}.
  * </ol>
@@ -128,7 +129,8 @@ public final class Scenario<S, M> {
 
   /**
    * Adds restores of earlier snapshots to the faults. A restore doesn't undo what your fakes have
-   * done, so rules that look at them may no longer hold.
+   * done, so rules that look at them must allow for what is {@linkplain TestNode#forgotten
+   * forgotten}.
    */
   public void includeRestores() {
     restores = true;

@@ -3,9 +3,17 @@ package cutline.testkit;
 import cutline.api.Application;
 import cutline.api.Context;
 import cutline.api.GlobalSnapshot;
+import cutline.api.KeyReusedException;
 import cutline.api.Node;
+import cutline.api.NodeBuilder;
 import cutline.api.OutcomeUnknownException;
 import cutline.api.RefusedException;
+import cutline.api.Request;
+import cutline.api.Service;
+import cutline.api.internal.Adapters;
+import cutline.api.internal.SavedRequests;
+import cutline.runtime.EngineService;
+import cutline.runtime.RequestSettings;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.store.Store;
 import java.time.Duration;
@@ -13,15 +21,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node in a {@link TestSystem}. Its methods are like those of {@link Node}, but return results
- * instead of futures, and throw the exceptions that those futures fail with. While the node is
- * down, requests throw a {@link RefusedException}. While a seed has paused it, they wait.
+ * A node in a {@link TestSystem}. Its methods are like those of {@link Node}, but most return
+ * results instead of futures, and throw the exceptions that those futures fail with. While the node
+ * is down, requests throw a {@link RefusedException}. While a seed has paused it, they wait.
  *
  * <p>Applications and their {@link Context#afterCommit} actions may call only {@link #runLater} and
  * {@link TestSystem#later}.
@@ -33,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class TestNode<S, M, A extends Application<S, M>> {
 
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration MAX_RETRY_PAUSE = Duration.ofMinutes(1);
 
   /** Each waiting request takes room on the stack, so a wait ends early beyond this. */
   static final int MAX_WAITING = 20;
@@ -51,6 +62,8 @@ public final class TestNode<S, M, A extends Application<S, M>> {
 
   /** The type of each map that the application has used, so that a failure can show its values. */
   final SortedMap<String, Class<?>> maps = new TreeMap<>();
+
+  RequestSettings<M> settings = RequestSettings.defaults();
 
   private final Supplier<A> factory;
 
@@ -76,6 +89,78 @@ public final class TestNode<S, M, A extends Application<S, M>> {
   }
 
   /**
+   * Like {@link NodeBuilder#service}. The function runs on the test's thread, takes no virtual
+   * time, and must not steer the system. A seed may lose, delay or double its attempts and answers.
+   *
+   * @throws IllegalStateException if the node is running
+   */
+  public TestNode<S, M, A> service(String name, int limit, Duration timeout, Service<M> service) {
+    var runner = new VirtualService<>(world, this.name, name, service);
+    configure(settings.withService(name, new EngineService<>(limit, timeout, runner)));
+    world.waits.add(timeout);
+    world.waits.add(MAX_RETRY_PAUSE);
+    return this;
+  }
+
+  /**
+   * Like {@link NodeBuilder#keepReplies}.
+   *
+   * @throws IllegalStateException if the node is running
+   */
+  public TestNode<S, M, A> keepReplies(Duration time) {
+    return configure(settings.withRetention(time));
+  }
+
+  private TestNode<S, M, A> configure(RequestSettings<M> changed) {
+    if (latest != null && latest.isRunning()) {
+      throw new IllegalStateException(
+          name + " is running: change its settings before you use any node, or while it is down");
+    }
+    settings = changed;
+    return this;
+  }
+
+  /**
+   * Like {@link Node#request}. This method commits the request, or throws why it can't. The reply
+   * may need further steps, so the future completes only while you deliver messages or let time
+   * pass. Its {@code join} and {@code get} do that for you.
+   *
+   * @return a future with the reply. If the timeout, a crash or a restore comes first, it fails
+   *     with an {@link OutcomeUnknownException}
+   * @throws KeyReusedException if the key came with another message first
+   * @throws OutcomeUnknownException if the node crashes during the call
+   */
+  public CompletableFuture<M> request(String key, M message, Duration timeout) {
+    long delay = Adapters.requireTimeout(timeout);
+    CompletableFuture<M> reply = confirmed(driver -> driver.ask(key, message));
+    boolean hasReplied = reply.isDone();
+    CompletableFuture<M> promise = new VirtualFuture<>(world);
+    var expiry =
+        world.scheduler.after(
+            delay, () -> reply.completeExceptionally(Adapters.noReply(key, timeout)));
+    // The test's callbacks may make requests, so they must not run within the node's step.
+    var unused =
+        reply.whenComplete((value, failure) -> {
+          world.scheduler.cancel(expiry);
+          Runnable end =
+              failure == null
+                  ? () -> promise.complete(value)
+                  : () -> promise.completeExceptionally(Adapters.forUser(failure));
+          if (hasReplied) {
+            end.run();
+          } else {
+            world.scheduler.after(0, end);
+          }
+        });
+    return promise;
+  }
+
+  /** Like {@link Node#forgotten}. */
+  public List<Request<M>> forgotten() {
+    return running().request(access -> SavedRequests.forgotten(access, world.codec));
+  }
+
+  /**
    * Runs an action on the application, commits its changes, and returns its result. If the action
    * throws an exception, its changes are undone, and this method throws the same exception.
    *
@@ -86,9 +171,13 @@ public final class TestNode<S, M, A extends Application<S, M>> {
   }
 
   private <T extends @Nullable Object> T call(String event, BiFunction<A, Context<M>, T> action) {
+    return confirmed(driver -> driver.call(event, action));
+  }
+
+  private <T extends @Nullable Object> T confirmed(Function<VirtualDriver<S, M, A>, T> call) {
     boolean counts = world.faults != null && !world.faults.isOver();
     world.tally.hasTriedCall |= counts;
-    T result = (status == Status.PAUSED_BY_SEED ? alive() : running()).call(event, action);
+    T result = call.apply(status == Status.PAUSED_BY_SEED ? alive() : running());
     world.tally.hasConfirmedCall |= counts;
     return result;
   }

@@ -3,6 +3,7 @@ package cutline.testkit;
 import cutline.api.Application;
 import cutline.api.Context;
 import cutline.runtime.DueTime;
+import cutline.runtime.RequestMaps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -70,6 +71,18 @@ final class Tracer<S, M> implements Application<S, M> {
         context,
         traced -> {
           application.onTimer(key, traced);
+          return true;
+        });
+  }
+
+  @Override
+  public void onRequest(String key, M request, Context<M> context) {
+    trace(
+        "request " + Descriptions.kind(request),
+        "gets the request '%s' with %s".formatted(key, Descriptions.text(request)),
+        context,
+        traced -> {
+          application.onRequest(key, request, traced);
           return true;
         });
   }
@@ -160,7 +173,7 @@ final class Tracer<S, M> implements Application<S, M> {
     }
 
     void noteWrite(String entry, @Nullable Object value) {
-      if (!DueTime.isTimer(entry) && text.length() < MAX_TEXT) {
+      if (!DueTime.isTimer(entry) && !RequestMaps.isReserved(entry) && text.length() < MAX_TEXT) {
         text.append(value == null ? ", removes " : ", sets ");
         int space = entry.indexOf(' ');
         text.append(entry, 0, space)
@@ -176,6 +189,27 @@ final class Tracer<S, M> implements Application<S, M> {
       context.send(to, message);
       if (note(Descriptions.kind(message) + " to " + to)) {
         text.append(", sends ").append(Descriptions.text(message)).append(" to ").append(to);
+      }
+    }
+
+    @Override
+    public String name() {
+      return context.name();
+    }
+
+    @Override
+    public void reply(String key, M reply) {
+      context.reply(key, reply);
+      if (note("replies " + Descriptions.kind(reply))) {
+        text.append(", replies %s to '%s'".formatted(Descriptions.text(reply), key));
+      }
+    }
+
+    @Override
+    public void request(String service, String key, M request) {
+      context.request(service, key, request);
+      if (note(Descriptions.kind(request) + " to " + service)) {
+        text.append(", asks %s for %s as '%s'".formatted(service, Descriptions.text(request), key));
       }
     }
 

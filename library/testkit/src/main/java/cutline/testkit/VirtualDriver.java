@@ -13,10 +13,12 @@ import cutline.api.internal.Snapshots;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
+import cutline.runtime.ClientRequest;
 import cutline.runtime.DueTime;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeConfig.Probes;
+import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.listener.DecidedSnapshot;
 import cutline.runtime.listener.HaltCause;
 import cutline.runtime.listener.NodeListener;
@@ -31,7 +33,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,12 +42,14 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Drives the runtime's {@link Engine} in virtual time, from one start until it crashes. */
+@SuppressWarnings("CollectionUndefinedEquality") // Comparing futures by identity is intended.
 final class VirtualDriver<S, M, A extends Application<S, M>> {
 
   private static final String SYSTEM = "test";
@@ -61,8 +65,8 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
   final Set<String> peers;
   private final Set<String> connected = new TreeSet<>();
 
-  /** The snapshots and restores that have been requested, and may not have ended yet. */
-  private final List<CompletableFuture<?>> requests = new ArrayList<>();
+  /** The snapshots, restores and replies that have been requested, and may not have ended yet. */
+  private final Set<CompletableFuture<?>> requests = new LinkedHashSet<>();
 
   private boolean isRunning = true;
 
@@ -79,6 +83,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
     store = new CrashingStore(owner);
     peers = new TreeSet<>(owner.others());
     tracer = new Tracer<>(owner, application, store, this::keyedChanges);
+    owner.settings.requireOtherNames(world.nodes.keySet());
     SplittableRandom ids = world.choices.numbers("ids of " + name);
     try {
       Topology topology = Topology.complete(world.nodes.keySet(), ChannelOrder.FIFO);
@@ -92,7 +97,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
       engine =
           new Engine<>(
               NodeConfig.of(SYSTEM, name, topology, ids::nextLong).forLibrary(probes),
-              Adapters.toRuntime(tracer, world),
+              Adapters.toRuntime(tracer, owner.settings, world),
               Adapters.toRuntime(world.codec),
               store,
               world.network.transport(name),
@@ -184,7 +189,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
       cancelStep();
       world.network.leave(name);
       owner.crashed(when);
-      requests.forEach(request -> request.completeExceptionally(outcomeUnknown()));
+      List.copyOf(requests).forEach(request -> request.completeExceptionally(outcomeUnknown()));
     }
   }
 
@@ -221,14 +226,38 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
   }
 
   <T extends @Nullable Object> T call(String event, BiFunction<A, Context<M>, T> action) {
+    return change(access ->
+        tracer.call(
+            event, Adapters.toApi(access, world), context -> action.apply(application, context)));
+  }
+
+  private <T extends @Nullable Object> T change(Function<NodeAccess<S, M>, T> action) {
     return request(access -> {
       EngineRefusedException refusal = engine.admission().ifRestoring();
       if (refusal != null) {
         throw refusal;
       }
-      return tracer.call(
-          event, Adapters.toApi(access, world), context -> action.apply(application, context));
+      return action.apply(access);
     });
+  }
+
+  /** Commits a client's request. The result completes within a step, or at a crash. */
+  CompletableFuture<M> ask(String key, M message) {
+    CompletableFuture<M> reply = new CompletableFuture<>();
+    change(access -> {
+      access.accept(new ClientRequest(key), message, reply);
+      return true;
+    });
+    track(reply);
+    return reply;
+  }
+
+  private void track(CompletableFuture<?> request) {
+    requests.add(request);
+    var unused = request.whenComplete((result, failure) -> requests.remove(request));
+    if (!isRunning) {
+      request.completeExceptionally(outcomeUnknown());
+    }
   }
 
   /** Records the timers that the node got from a saved snapshot, rather than from a call. */
@@ -250,8 +279,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
   }
 
   private void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action) {
-    requests.removeIf(CompletableFuture::isDone);
-    requests.add(result);
+    track(result);
     var unused =
         enqueue(
                 access -> {
@@ -304,6 +332,15 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
     public void failed(String sentence, Exception failure) {
       Throwable cause = failure instanceof ExecutionException ? failure.getCause() : failure;
       world.unexpected("at %s, %s".formatted(name, sentence), Objects.requireNonNull(cause));
+    }
+
+    @Override
+    public void attemptFailed(String service, String id, Throwable cause) {
+      if (cause instanceof MalformedException) {
+        world.unexpected("%s can't use %s".formatted(name, service), cause);
+      } else if (cause instanceof TimeoutException) {
+        world.log("timeout", "%s has no answer from %s in time".formatted(name, service));
+      }
     }
 
     @Override

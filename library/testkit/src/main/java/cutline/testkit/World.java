@@ -194,7 +194,7 @@ final class World<S, M> implements InstantSource {
     return result(future);
   }
 
-  private void await(BooleanSupplier condition) {
+  void await(BooleanSupplier condition) {
     runUntil(condition, Duration.ofDays(1).toNanos());
     if (!condition.getAsBoolean()) {
       throw fail("the system is still busy after a day", null);

@@ -74,14 +74,13 @@ record Example(String project, ClassLoader loader) {
     return explore(first, last, _ -> {});
   }
 
-  /** Returns the failure of a run with restores, which make the gateway's charges wrong. */
-  String withRestores(String run) {
-    Consumer<Scenario<Object, Object>> restores = Scenario::includeRestores;
+  /** Returns the failure of a run, or with an empty {@code run}, of the first seed that fails. */
+  String failure(String run) {
     return Stories.of(() -> {
       if (run.isEmpty()) {
-        explore(1, 200, restores);
+        explore(1, 200);
       } else {
-        TestSystem.replay(codec(), run, scenario().andThen(restores));
+        TestSystem.replay(codec(), run, scenario());
       }
     });
   }
@@ -94,7 +93,6 @@ record Example(String project, ClassLoader loader) {
         10,
         scenario -> {
           scenario.atEnd.clear();
-          scenario.includeRestores();
           scenario.atEnd(
               "", _ -> !steps.append(String.join("\n", scenario.system().steps())).isEmpty());
         });

@@ -17,6 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ExampleTest {
 
   private static final Path GUIDE = Path.of("../../docs/use/test-kit.md");
+  private static final String[] COUNTER = {
+    "key, new Charge(key, card)", "\"charge-\" + orders(context).size(), new Charge(key, card)"
+  };
 
   @TempDir private Path directory;
 
@@ -27,10 +30,10 @@ class ExampleTest {
   @Test
   void theExampleIsRight() throws Exception {
     Example example = example();
-    example.test("anOrderIsPaid");
-    example.test("anOrderIsCanceledAfter15Minutes");
-    example.test("aChargeIsRepeatedAfterACrash");
-    Summary summary = example.explore(1, 20);
+    example.test("anOrderIsPaidOnce");
+    example.test("aLateChargeIsRefunded");
+    example.test("aRestoreListsTheChargeThatItForgets");
+    Summary summary = example.explore(1, 200);
     assertThat(
             List.of(
                 summary.crashes(),
@@ -38,9 +41,9 @@ class ExampleTest {
                 summary.pauses(),
                 summary.stalls(),
                 summary.timers(),
+                summary.restores(),
                 summary.snapshotsWithMessages()))
         .allMatch(count -> count > 5);
-    assertThat(summary.restores()).isZero();
   }
 
   @Test
@@ -52,7 +55,7 @@ class ExampleTest {
   /** Returns the failure's text, after checking that its advice repeats the failure. */
   private String failure(String... mistake) throws Exception {
     Example example = example(mistake);
-    example.test("anOrderIsPaid");
+    example.test("anOrderIsPaidOnce");
     String text = Stories.repeatable(example.codec(), example.scenario());
     assertThat(Stories.steps(text)).hasSizeLessThanOrEqualTo(30);
     return text;
@@ -60,21 +63,30 @@ class ExampleTest {
 
   @Test
   void aMissingRefundIsFound() throws Exception {
-    assertThat(failure("context.send(\"payments\", new Refund(order));", "{}"))
-        .contains("\"exactly the paid orders were charged\" is broken at the end")
-        .containsPattern("orders receives Charged\\S+ from payments\n");
+    assertThat(
+            failure("new Refund(key, orders(context).get(key).card())", "new Refund(\"\", \"\")"))
+        .contains("\"every charge is paid, refunded or listed as forgotten\" is broken at the end");
+  }
+
+  @Test
+  void aProviderThatIgnoresTheIdIsFoundWithoutARestore() throws Exception {
+    assertThat(
+            failure(
+                "done.putIfAbsent(id,",
+                "done.put(id + done.size(),",
+                "scenario.includeRestores();",
+                ""))
+        .contains("\"nobody is charged twice\" is broken");
   }
 
   @Test
   void aFieldThatIsNotCapturedIsFound() throws Exception {
-    assertThat(failure("return count;", "return 0;")).contains("orders restarts with the state 0");
+    assertThat(failure("free = state;", "")).contains("stock restarts with the state 8");
   }
 
   @Test
-  void aRefundThatIsNotRepeatedIsFoundAsTheGuideShows() throws Exception {
-    String retry = "context.setTimer(request.order(),";
-    String text = failure(retry, "if (request instanceof Charge) " + retry);
-    assertThat(text).contains("afterCommit actions still to run");
+  void keysFromACounterAreFoundAsTheGuideShows() throws Exception {
+    String text = failure(COUNTER);
     assertThat(text).containsSubsequence(blocks("text").flatMap(ExampleTest::parts).toList());
   }
 
@@ -104,15 +116,17 @@ class ExampleTest {
   /** Prints the steps, and repeats a failed run, in another JVM. */
   public static void main(String[] arguments) throws Exception {
     Example example = new Example("orders", Path.of(arguments[0]));
-    System.out.print(example.steps() + example.withRestores(arguments[1]));
+    System.out.print(example.steps() + example.failure(arguments[1]));
   }
 
   @Test
   void aSeedAndAShortenedRunGiveTheSameStepsInAnotherJvm() throws Exception {
-    Example example = example();
+    Example example = example(COUNTER);
     String steps = example.steps();
-    assertThat(steps).contains("crashes", "is cut", "is paused", "held up", "has restored");
-    String failure = example.withRestores("");
+    assertThat(steps)
+        .contains(
+            "crashes", "is cut", "is paused", "held up", "has restored", "is lost", "is doubled");
+    String failure = example.failure("");
     assertThat(failure).contains("has restored");
     Path output = directory.resolve("output");
     Process other =

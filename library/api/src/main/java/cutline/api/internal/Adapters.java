@@ -4,6 +4,8 @@ import cutline.api.Application;
 import cutline.api.BlockedChannel;
 import cutline.api.Codec;
 import cutline.api.Context;
+import cutline.api.KeyReusedException;
+import cutline.api.OutcomeUnknownException;
 import cutline.api.RefusedException;
 import cutline.api.RefusedException.Reason;
 import cutline.api.internal.Shortcuts.Rewriting;
@@ -11,9 +13,13 @@ import cutline.api.internal.Shortcuts.SelfChecking;
 import cutline.runtime.DueTime;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.EngineRefusedException;
+import cutline.runtime.EngineRefusedException.Kind;
+import cutline.runtime.RequestSettings;
+import cutline.runtime.RestoredException;
 import cutline.runtime.Sender;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.MessageCodec;
+import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.listener.BlockedMessage;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,7 +40,7 @@ public final class Adapters {
 
   /** Returns an application whose timers follow {@code clock}. */
   public static <S, M> EngineApplication<S, M> toRuntime(
-      Application<S, M> application, InstantSource clock) {
+      Application<S, M> application, RequestSettings<M> settings, InstantSource clock) {
     return new EngineApplication<>() {
       @Override
       public void deliver(String from, M message, Sender<M> sender) {
@@ -44,6 +50,16 @@ public final class Adapters {
       @Override
       public void onTimer(String key, Sender<M> sender) {
         application.onTimer(key, toApi(sender, clock));
+      }
+
+      @Override
+      public void onRequest(String key, M request, Sender<M> sender) {
+        application.onRequest(key, request, toApi(sender, clock));
+      }
+
+      @Override
+      public RequestSettings<M> requestSettings() {
+        return settings;
       }
 
       @Override
@@ -107,6 +123,13 @@ public final class Adapters {
       }
 
       @Override
+      public byte[] canonicalForm(M message) {
+        return codec instanceof Shortcuts.Canonical<S, M> own
+            ? own.canonicalForm(message)
+            : codec.encodeMessage(message);
+      }
+
+      @Override
       public M decodeMessage(byte[] bytes) throws MalformedException {
         return decode(() -> codec.decodeMessage(bytes));
       }
@@ -162,6 +185,25 @@ public final class Adapters {
       }
 
       @Override
+      public String name() {
+        return sender.name();
+      }
+
+      @Override
+      public void reply(String key, M reply) {
+        sender.reply(key, reply);
+      }
+
+      @Override
+      public void request(String service, String key, M request) {
+        try {
+          sender.request(service, key, request);
+        } catch (EngineRefusedException e) {
+          throw toApi(e);
+        }
+      }
+
+      @Override
       public boolean isConnected(String to) {
         return sender.isConnected(to);
       }
@@ -198,6 +240,22 @@ public final class Adapters {
     };
   }
 
+  /** Checks how long a client may wait for its reply, and returns that in nanoseconds. */
+  public static long requireTimeout(Duration timeout) {
+    if (timeout.isNegative() || timeout.compareTo(Duration.ofDays(1)) > 0) {
+      throw new IllegalArgumentException(
+          "the timeout must be between zero and one day, not " + timeout);
+    }
+    return timeout.toNanos();
+  }
+
+  /** Returns the failure of a request whose timeout has expired. */
+  public static OutcomeUnknownException noReply(String key, Duration timeout) {
+    return new OutcomeUnknownException(
+        "the request '%s' has no reply after %s: repeat it"
+            .formatted(Untrusted.line(String.valueOf(key)), timeout));
+  }
+
   /** Returns the channel that a message blocks. */
   public static <M> BlockedChannel<M> toApi(BlockedMessage<M> first) {
     return new BlockedChannel<>(first.from(), first.id(), first.message(), first.reason());
@@ -220,7 +278,13 @@ public final class Adapters {
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    return cause instanceof EngineRefusedException refused ? toApi(refused) : cause;
+    return switch (cause) {
+      case EngineRefusedException refused when refused.kind() == Kind.KEY_REUSED ->
+          new KeyReusedException(refused.sentence());
+      case EngineRefusedException refused -> toApi(refused);
+      case RestoredException restored -> new OutcomeUnknownException("" + restored.getMessage());
+      default -> cause;
+    };
   }
 
   private static RefusedException toApi(EngineRefusedException refused) {
@@ -231,7 +295,7 @@ public final class Adapters {
           case PEER_OFFLINE -> Reason.PEER_OFFLINE;
           case TIMED_OUT -> Reason.TIMED_OUT;
           case NOT_FOUND -> Reason.NOT_FOUND;
-          case FAILED -> Reason.FAILED;
+          case FAILED, KEY_REUSED -> Reason.FAILED;
           case OUTDATED_STATE -> Reason.OUTDATED_STATE;
           case STORE_FULL -> Reason.STORE_FULL;
           case STORE_UNAVAILABLE -> Reason.STORE_UNAVAILABLE;

@@ -8,8 +8,15 @@ public final class Shortcuts {
 
   private Shortcuts() {}
 
+  /** A codec that knows which differences between two encodings don't matter. */
+  public interface Canonical<S, M> extends Codec<S, M> {
+
+    /** See {@link cutline.runtime.encoding.MessageCodec#canonicalForm}. */
+    byte[] canonicalForm(M message);
+  }
+
   /** A codec whose values are immutable, and that encodes only those that it can read back. */
-  public interface SelfChecking<S, M> extends Codec<S, M> {
+  public interface SelfChecking<S, M> extends Canonical<S, M> {
 
     /**
      * Throws an {@link IllegalArgumentException} if the state can't be encoded.
@@ -23,7 +30,7 @@ public final class Shortcuts {
   }
 
   /** A codec that checks what it decodes by encoding it again. */
-  public interface Rewriting<S, M> extends Codec<S, M> {
+  public interface Rewriting<S, M> extends Canonical<S, M> {
 
     /** Returns a copy that reuses its buffers, so only one thread at a time may use it. */
     Codec<S, M> forOneThread();

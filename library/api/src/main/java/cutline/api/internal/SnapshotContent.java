@@ -3,9 +3,11 @@ package cutline.api.internal;
 import com.google.protobuf.ByteString;
 import cutline.api.Codec;
 import cutline.api.GlobalSnapshot;
+import cutline.api.Request;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.DueTime;
+import cutline.runtime.RequestMaps;
 import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.listener.TaggedId;
@@ -94,6 +96,13 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
   }
 
   @Override
+  public List<Request<M>> unanswered() {
+    return entries.entrySet().stream()
+        .flatMap(each -> SavedRequests.unanswered(each.getKey(), each.getValue(), codec).stream())
+        .toList();
+  }
+
+  @Override
   public <V> SortedMap<String, V> keyedState(String process, String name, Class<V> type) {
     DueTime.requireOtherMap(name);
     SortedMap<String, V> values = new TreeMap<>();
@@ -115,6 +124,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
   public SortedSet<String> keyedStateNames(String process) {
     SortedSet<String> names = new TreeSet<>(mapsOf(process).names());
     names.remove(DueTime.MAP);
+    names.removeIf(RequestMaps::isReserved);
     return names;
   }
 
@@ -183,7 +193,8 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     }
     SortedMap<String, ByteString> inherited = mapsOf(heir).entries();
     for (Map.Entry<String, ByteString> entry : mapsOf(leaving).entries().entrySet()) {
-      if (inherited.put(entry.getKey(), entry.getValue()) != null) {
+      if (inherited.putIfAbsent(entry.getKey(), entry.getValue()) != null
+          && !RequestMaps.isReserved(entry.getKey())) {
         throw new IllegalArgumentException(
             "%s and %s both have the %s: first keep it at only one of them, with %s"
                 .formatted(
@@ -255,7 +266,11 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     SortedMap<Channel, List<N>> newChannels = new TreeMap<>();
     channels.forEach((channel, messages) ->
         newChannels.put(channel, messages.stream().map(newMessage).toList()));
-    return new SnapshotContent<>(id, newCodec, newStates, newChannels, entries, expected);
+    MessageCodec<T, N> checked = new CheckedCodec<>(Adapters.toRuntime(newCodec));
+    SortedMap<String, EncodedMaps> newEntries = new TreeMap<>(entries);
+    newEntries.replaceAll((process, maps) ->
+        SavedRequests.convert(maps, codec, newMessage.andThen(checked::encodeMessage)));
+    return new SnapshotContent<>(id, newCodec, newStates, newChannels, newEntries, expected);
   }
 
   @Override

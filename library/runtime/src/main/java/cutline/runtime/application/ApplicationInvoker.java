@@ -1,47 +1,28 @@
 package cutline.runtime.application;
 
-import cutline.core.Channel;
-import cutline.core.SnapshotId;
-import cutline.core.SnapshotMachine;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.Blame;
 import cutline.runtime.EngineApplication;
-import cutline.runtime.EngineRefusedException;
-import cutline.runtime.EngineRefusedException.Kind;
 import cutline.runtime.Progress;
-import cutline.runtime.Sender;
 import cutline.runtime.Trigger;
-import cutline.runtime.channel.Peer;
-import cutline.runtime.channel.PeerSet;
-import cutline.runtime.channel.WireMessages;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.MessageCodec;
-import cutline.runtime.keyed.KeyedMaps;
 import cutline.runtime.keyed.KeyedState;
-import cutline.runtime.listener.ProcessEvent;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.process.CallGuard;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs each delivery, call, tick and timer as a transaction. If the application throws an
- * exception, everything that it changed, sent or scheduled during the call is undone. This object
- * is also the application's {@link Sender}, so it sees all that it may have to undo.
+ * Runs each delivery, call, request, tick and timer as a transaction. If the application throws an
+ * exception, everything that it changed, sent or scheduled during the call is undone.
  */
-public final class ApplicationInvoker<S, M> implements Sender<M> {
+public final class ApplicationInvoker<S, M> {
 
   private final NodeContext<S, M> context;
   private final BufferedStore store;
@@ -49,13 +30,9 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
   private final EngineApplication<S, M> application;
   private final MessageCodec<S, M> codec;
   private final PoisonRecords poison;
-  private final PeerSet peers;
-  private final Supplier<SnapshotMachine<?>> machine;
-  private final CommittedEventReporter<S, M> events;
+  private final TransactionSender<S, M> sender;
   private final KeyedState keyed;
-  private final CallGuard guard = new CallGuard();
-  private final KeyedMaps maps;
-  private final Map<String, Peer> receivers = new HashMap<>();
+  private final CallGuard guard;
 
   /** The encoded state that {@link #save} last wrote; {@code null} before its first call. */
   private byte @Nullable [] saved;
@@ -69,15 +46,6 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
    */
   private boolean hasRunSuspect;
 
-  /** A broken invariant that was thrown into the application's code, which may have caught it. */
-  private @Nullable AssertionError broken;
-
-  /**
-   * The sender of the message that the application is handling, if any. Messages that it sends
-   * meanwhile count as replies, which are never refused.
-   */
-  private @Nullable String deliveringFrom;
-
   // The fields below are needed to undo the current call.
   /** The state before the current call. Used only if the codec skips the round-trip check. */
   private @Nullable S state;
@@ -88,23 +56,12 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
    */
   private byte[] encoded = {};
 
-  /** How many post-commit actions were waiting before the current call. */
-  private int actions;
-
-  /** How many events had been numbered before the current call. */
-  private long reported;
-
-  /** The receiver of each message that the current call has sent, newest first. */
-  private final Deque<Peer> sentTo = new ArrayDeque<>();
-
   /** Gives the application its stored state, if there is one. */
   ApplicationInvoker(
       NodeContext<S, M> context,
       UserCode<S, M> userCode,
       PoisonRecords poison,
-      PeerSet peers,
-      Supplier<SnapshotMachine<?>> machine,
-      CommittedEventReporter<S, M> events,
+      TransactionSender<S, M> sender,
       KeyedState keyed)
       throws Store.StoreException {
     this.context = context;
@@ -113,14 +70,9 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     this.application = userCode.application();
     this.codec = userCode.codec();
     this.poison = poison;
-    this.peers = peers;
-    this.machine = machine;
-    this.events = events;
+    this.sender = sender;
+    this.guard = sender.guard();
     this.keyed = keyed;
-    this.maps = new KeyedMaps(keyed, codec, guard);
-    for (int receiver : context.topology().outgoing(context.self())) {
-      receivers.put(context.topology().name(receiver), peers.get(receiver));
-    }
     load();
   }
 
@@ -129,7 +81,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
    * the call and returns the exception.
    */
   public @Nullable Exception deliver(ArrivedMessage<M> arrival) {
-    deliveringFrom = arrival.from();
+    sender.flow().setDeliveringFrom(arrival.from());
     try {
       return transact(
           arrival,
@@ -144,10 +96,10 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
             if (rejectionReason.isPresent()) {
               throw new MalformedException(rejectionReason.get());
             }
-            application.deliver(from, message, this);
+            application.deliver(from, message, sender);
           });
     } finally {
-      deliveringFrom = null;
+      sender.flow().setDeliveringFrom(null);
     }
   }
 
@@ -211,7 +163,7 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     codec.checkState(captured);
     byte[] current =
         codec.skipsRoundTripCheck() && !hasRunSuspect ? encoded : codec.encodeState(captured);
-    maps.apply();
+    sender.keep();
     encoded = current;
   }
 
@@ -229,22 +181,14 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     mark(null);
   }
 
-  /** Remembers a broken invariant that is about to be thrown at the application, and returns it. */
-  public AssertionError remember(AssertionError error) {
-    broken = error;
-    return error;
-  }
-
-  /** Prevents the commit after a broken invariant, even if the application has caught the error. */
   void endStep() {
     hasRunSuspect = false;
-    if (broken != null) {
-      throw broken;
-    }
+    sender.endStep();
   }
 
-  public Map<String, @Nullable Object> keyedChanges() {
-    return maps.changes();
+  /** Returns what the application may use during a transaction. */
+  public TransactionSender<S, M> sender() {
+    return sender;
   }
 
   /** Sets the point that {@link #undo} returns to. */
@@ -252,21 +196,11 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
     if (codec.skipsRoundTripCheck()) {
       state = userCode.callOrStop(trigger, "capturing the state", application::capture);
     }
-    if (!sentTo.isEmpty()) {
-      sentTo.clear();
-    }
-    actions = context.afterCommit().mark();
-    reported = events.count();
+    sender.mark();
   }
 
   private void undo(@Nullable Trigger trigger) {
-    while (!sentTo.isEmpty()) {
-      Peer peer = sentTo.pop();
-      peer.withdrawMessage();
-      machine.get().messageWithdrawn(peer.index());
-    }
-    events.undo(reported);
-    context.afterCommit().undoTo(actions);
+    sender.undo();
     userCode.callOrStop(
         trigger,
         "undoing a failed call",
@@ -277,7 +211,6 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
                   : codec.decodeState(encoded));
           return true;
         });
-    maps.discard();
   }
 
   /** Adds the application's changes to the next commit, and returns whether there were any. */
@@ -306,100 +239,5 @@ public final class ApplicationInvoker<S, M> implements Sender<M> {
           e);
     }
     savepoint();
-  }
-
-  @Override
-  public void send(String to, M message) {
-    guard.requireCall();
-    try {
-      send(receiver(to), message, context.step().now());
-    } catch (AssertionError e) {
-      throw remember(e);
-    }
-  }
-
-  private void send(Peer peer, M message, long now) {
-    // A reply is never refused, because the message that it answers has already been accepted.
-    if (deliveringFrom == null) {
-      requireCanSend(peer, now);
-    } else if (peer.isUnderPressure(now) && !deliveringFrom.equals(context.name())) {
-      peers.get(deliveringFrom).causedReplyTo(peer);
-    }
-    byte[] encoded = WireMessages.requireFit(codec.encodeMessage(message));
-    List<SnapshotId> carried = machine.get().messageSent(peer.index());
-    long due = now + context.config().messageDelay().getAsLong();
-    long number = peer.appendMessage(context.topology(), carried, encoded, due);
-
-    sentTo.push(peer);
-    if (events.hasListeners()) {
-      events.report(new ProcessEvent.Sent<>(peer.name(), events.id(number), message));
-    }
-  }
-
-  private void requireCanSend(Peer peer, long now) {
-    EngineRefusedException refusal = context.admission().onSend();
-    if (refusal != null) {
-      throw refusal;
-    } else if (peer.isUnderPressure(now)) {
-      throw new EngineRefusedException(Kind.CHANNEL_FULL, whyFull(peer));
-    }
-  }
-
-  private String whyFull(Peer peer) {
-    if (!peer.isBacklogFull()) {
-      return "messages to %s lead to more messages on a channel that is full"
-          .formatted(peer.name());
-    }
-    String stopReason = peer.stopReason();
-    return "channel %s is full: %s has not acknowledged %d messages%s"
-        .formatted(
-            new Channel(context.name(), peer.name()),
-            peer.name(),
-            peer.backlog(),
-            stopReason.isEmpty() ? "" : "; " + stopReason);
-  }
-
-  private Peer receiver(String to) {
-    context.step().requireItsThread();
-    Peer peer = receivers.get(to);
-    if (peer == null) {
-      throw new IllegalArgumentException("there is no channel " + new Channel(context.name(), to));
-    }
-    return peer;
-  }
-
-  @Override
-  public boolean isConnected(String to) {
-    context.step().requireItsThread();
-    int index = context.topology().index(to);
-    return index >= 0 && index != context.self() && peers.get(index).isConnected();
-  }
-
-  @Override
-  public void afterCommit(Runnable action) {
-    guard.requireCall();
-    context.afterCommit(() -> {
-      try {
-        userCode.run(null, action::run);
-      } catch (Exception e) {
-        context.listener().failed("a post-commit action failed", e);
-      }
-    });
-  }
-
-  @Override
-  public int inTransit(String to) {
-    return receiver(to).inTransit();
-  }
-
-  @Override
-  public int unacknowledged(String to) {
-    return Math.clamp(receiver(to).backlog(), 0, Integer.MAX_VALUE);
-  }
-
-  @Override
-  public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
-    context.step().requireItsThread();
-    return maps.map(name, type);
   }
 }

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A restore may bring a message or timer back, even after a user has given it up, and would
  * repeat the failure. So its record has <i>copies</i>, which count only after a restore: a message
  * has one for each snapshot that has recorded it, and a timer one for its due time.
+ *
+ * <p>Nobody can retry or drop a client's request, because it isn't stored. So its record lasts only
+ * until the next start, which may bring a fix.
  */
 final class PoisonRecords {
 
@@ -46,9 +49,18 @@ final class PoisonRecords {
     this.restored = restored;
     this.store = store;
     for (StoreKey kind :
-        List.of(StoreKey.POISON_MESSAGE, StoreKey.POISON_COPY, StoreKey.POISON_TIMER)) {
+        List.of(
+            StoreKey.POISON_MESSAGE,
+            StoreKey.POISON_COPY,
+            StoreKey.POISON_TIMER,
+            StoreKey.POISON_REQUEST)) {
       store.scan(kind.key(), (key, reason) -> records.put(key, new String(reason, UTF_8)));
     }
+  }
+
+  /** Deletes the stored records of requests, which then hold only for this process. */
+  void expireRequests() {
+    keys(StoreKey.POISON_REQUEST.key()).forEach(store::delete);
   }
 
   boolean isEmpty() {
@@ -93,7 +105,7 @@ final class PoisonRecords {
 
   private List<String> copyKeys(Trigger trigger) {
     if (!(trigger instanceof ArrivedMessage<?> message)) {
-      return List.of(((Timer) trigger).copyKey());
+      return trigger instanceof Timer timer ? List.of(timer.copyKey()) : List.of();
     }
     List<SnapshotId> snapshots = new ArrayList<>(message.inFlight());
     if (restored != null && message.isRestored()) {

@@ -33,7 +33,7 @@ public final class Ticks<M> {
       return;
     }
     ApplicationInvoker<?, M> invoker = transactions.invoker();
-    Exception failure = invoker.call(null, () -> application.tick(now, invoker));
+    Exception failure = invoker.call(null, () -> application.tick(now, invoker.sender()));
     if (failure != null) {
       retryAt = now + RETRY_DELAY;
       String undone = "a call to the application's tick method was undone";

@@ -209,8 +209,8 @@ public final class TimerRunner<M> {
         invoker.call(
             timer,
             () -> {
-              invoker.keyedState(DueTime.MAP, DueTime.class).remove(key);
-              application.onTimer(key, invoker);
+              invoker.sender().keyedState(DueTime.MAP, DueTime.class).remove(key);
+              application.onTimer(key, invoker.sender());
             });
     if (failure != null) {
       queue.failed(timer, now);

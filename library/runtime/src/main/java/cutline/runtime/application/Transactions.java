@@ -1,57 +1,177 @@
 package cutline.runtime.application;
 
 import cutline.core.SnapshotMachine;
+import cutline.runtime.ClientRequest;
+import cutline.runtime.EngineRefusedException;
+import cutline.runtime.RequestMaps;
 import cutline.runtime.channel.PeerSet;
+import cutline.runtime.keyed.KeyedMaps;
 import cutline.runtime.keyed.KeyedState;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.process.CallGuard;
 import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.store.Store;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * The parts of an epoch that call the application: the invoker, and the messages and timers that it
- * runs.
+ * The parts of an epoch that call the application: the invoker, and the messages, timers, requests
+ * and answers that it runs.
  */
-public record Transactions<S, M>(
-    UserCode<S, M> userCode,
-    ApplicationInvoker<S, M> invoker,
-    UndeliveredMessages<M> undelivered,
-    TimerRunner<M> timers,
-    Pause pause,
-    CommittedEventReporter<S, M> events) {
+public final class Transactions<S, M> {
+
+  private final NodeContext<S, M> context;
+  private final UserCode<S, M> userCode;
+  private final CommittedEventReporter<S, M> events;
+  private final PoisonRecords poison;
+  private final Pause pause;
+  private final ClientRequests<M> clients;
+  private final Services<M> services;
+  private final TransactionSender<S, M> sender;
+  private final ApplicationInvoker<S, M> invoker;
+  private final UndeliveredMessages<M> undelivered;
+  private final TimerRunner<M> timers;
+  private final List<Expiry> expiries;
 
   /**
    * Loads the application's state, and finishes an interrupted restore of its keyed state.
    *
+   * @param mailbox runs a task from any thread on the engine's
    * @param machine counts the messages that the application sends. It isn't needed during the load
    */
-  public static <S, M> Transactions<S, M> load(
+  public Transactions(
       NodeContext<S, M> context,
       UserCode<S, M> userCode,
       LocalProcess local,
       PeerSet peers,
       KeyedState keyed,
+      Executor mailbox,
       Supplier<SnapshotMachine<?>> machine)
       throws Store.StoreException {
-    var events = new CommittedEventReporter<>(context, local);
-    var poison = new PoisonRecords(context.store(), local.restored());
-    var invoker =
-        new ApplicationInvoker<>(context, userCode, poison, peers, machine, events, keyed);
+    this.context = context;
+    this.userCode = userCode;
+    events = new CommittedEventReporter<>(context, local);
+    poison = new PoisonRecords(context.store(), local.restored());
+    pause = new Pause(context, peers);
+    KeyedMaps maps = new KeyedMaps(keyed, userCode.codec(), new CallGuard());
+    clients = new ClientRequests<>(context, userCode, keyed.requests(), maps);
+    services = new Services<>(context, userCode, keyed.requests(), maps, mailbox, pause);
+    sender =
+        new TransactionSender<>(context, userCode, machine, events, peers, maps, clients, services);
+    invoker = new ApplicationInvoker<>(context, userCode, poison, sender, keyed);
     // This commits, so it comes after the invoker has read the state. A program that can't read the
     // state must leave the store as it was, and must not fence a process that can.
-    if (keyed.finishRestore()) {
+    if (keyed.finishRestore(userCode.time(context.step().now()))) {
       poison.restoreTimers(keyed);
+      warnIfUnlisted(keyed);
     }
-    Pause pause = new Pause(context, peers);
-    var undelivered = new UndeliveredMessages<>(context, userCode, poison, invoker, events, pause);
-    var timers = new TimerRunner<>(context, userCode.application(), poison, invoker, keyed, pause);
-    return new Transactions<>(userCode, invoker, undelivered, timers, pause, events);
+    poison.expireRequests();
+    clients.load();
+    services.load();
+    undelivered =
+        new UndeliveredMessages<>(context, userCode, poison, invoker, sender.own(), events, pause);
+    timers = new TimerRunner<>(context, userCode.application(), poison, invoker, keyed, pause);
+    expiries =
+        List.of(
+            new Expiry(userCode, keyed.requests(), maps, pause, RequestMaps.REPLIES),
+            new Expiry(userCode, keyed.requests(), maps, pause, RequestMaps.FORGOTTEN));
   }
 
-  /** Call this in each step, after the last call to the application. */
-  public void endStep(long now) {
+  private void warnIfUnlisted(KeyedState keyed) {
+    if (keyed.requests().isForgottenFull()) {
+      context.warn(
+          new Warning(
+              Warning.Kind.SNAPSHOT_EXPIRED,
+              ("%s can't list all requests that the restore has forgotten in an eighth of its heap:"
+                      + " give it a larger heap (-Xmx), and restore the same snapshot again")
+                  .formatted(context.name())));
+    }
+  }
+
+  public UserCode<S, M> userCode() {
+    return userCode;
+  }
+
+  public ApplicationInvoker<S, M> invoker() {
+    return invoker;
+  }
+
+  public TransactionSender<S, M> sender() {
+    return sender;
+  }
+
+  public UndeliveredMessages<M> undelivered() {
+    return undelivered;
+  }
+
+  public TimerRunner<M> timers() {
+    return timers;
+  }
+
+  public Pause pause() {
+    return pause;
+  }
+
+  public CommittedEventReporter<S, M> events() {
+    return events;
+  }
+
+  public boolean hasServices() {
+    return !services.isEmpty();
+  }
+
+  /** Handles a client's request in the current transaction. {@code caller} gets the reply. */
+  public void request(ClientRequest request, M message, CompletableFuture<M> caller) {
+    RequestMaps.requireKey(request.key());
+    String reason = poison.reason(request);
+    if (reason != null) {
+      throw new EngineRefusedException(
+          EngineRefusedException.Kind.FAILED,
+          "%s refuses %s until its next start, because %s"
+              .formatted(context.name(), request.description(), reason));
+    } else if (clients.accept(request.key(), message, caller)) {
+      userCode.application().onRequest(request.key(), message, sender);
+    }
+  }
+
+  /** Returns when there is work for {@link #runDue}, or a pause ends. */
+  public long dueAt(long now) {
+    long next = Math.min(Math.min(timers.dueAt(now), services.dueAt(undelivered)), pause.dueAt());
+    for (Expiry expiry : expiries) {
+      next = Math.min(next, expiry.dueAt());
+    }
+    return next;
+  }
+
+  /**
+   * Does the work that is due. Call this in each step, after all other calls to the application.
+   */
+  public void runDue(long now) {
+    services.runDue(invoker, undelivered, now);
+    timers.runDue(now);
+    expiries.forEach(expiry -> expiry.runDue(now));
+    undelivered.endStep();
     invoker.endStep();
     pause.beginIfTooSlow(now);
     timers.updateRecords();
+  }
+
+  /** Tells the listener how much is waiting in this process. */
+  public void measure() {
+    String self = context.name();
+    if (context.config().isLibrary()) {
+      context.listener().measured(self, sender.own().backlog(), undelivered.isBlocked(self));
+      clients.measure();
+      services.measure(undelivered);
+    }
+  }
+
+  /** Ends the waits and attempts of an epoch that a restore has replaced. */
+  public void end() {
+    clients.end();
+    services.end();
   }
 }

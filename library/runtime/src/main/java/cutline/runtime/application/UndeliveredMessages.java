@@ -2,6 +2,7 @@ package cutline.runtime.application;
 
 import static cutline.runtime.Invariant.check;
 
+import com.google.protobuf.ByteString;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
@@ -33,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Messages that the process has received but the application hasn't accepted. If a delivery fails,
  * the message blocks its channel: later messages wait here until it is retried or dropped. Right
- * after a restore, the messages that were in flight are undelivered, too. Every snapshot records
- * undelivered messages as in flight, so none is lost.
+ * after a restore, the messages that were in flight are undelivered, too, and so are those that the
+ * process has sent to itself. Every snapshot records undelivered messages as in flight, so none is
+ * lost.
  *
  * <p>After a restart, the process tries each blocked message again, unless the message has a
  * {@linkplain PoisonRecords poison record}.
@@ -70,17 +72,29 @@ public final class UndeliveredMessages<M> {
   private final PoisonRecords poison;
   private final Pause pause;
 
+  private final OwnChannel own;
   private long lastPosition;
+
+  /** The number of the last message that the process has sent to itself. */
+  private long lastOwnNumber;
+
+  /**
+   * The position of the first such message that isn't committed yet; {@code Long.MAX_VALUE} if all
+   * are. It must wait, because a poison record can only be matched with a stored message.
+   */
+  private long firstUncommitted = Long.MAX_VALUE;
 
   UndeliveredMessages(
       NodeContext<?, M> context,
       UserCode<?, M> userCode,
       PoisonRecords poison,
       ApplicationInvoker<?, M> invoker,
+      OwnChannel own,
       CommittedEventReporter<?, M> events,
       Pause pause)
       throws Store.StoreException {
     this.invoker = invoker;
+    this.own = own;
     this.events = events;
     this.context = context;
     this.store = context.store();
@@ -143,7 +157,31 @@ public final class UndeliveredMessages<M> {
 
   /** Returns whether a message is waiting on a channel that is no longer blocked. */
   public boolean canDeliver() {
-    return queues.size() > blocked.size();
+    return queues.size() > blocked.size() + (awaitsCommit(context.name()) ? 1 : 0);
+  }
+
+  private boolean awaitsCommit(String from) {
+    return firstUncommitted != Long.MAX_VALUE
+        && from.equals(context.name())
+        && queue(from).element().position() >= firstUncommitted;
+  }
+
+  /** Stores the messages that the process has sent to itself. */
+  private void takeOwn() {
+    for (ByteString message : own.take()) {
+      firstUncommitted = Math.min(firstUncommitted, lastPosition + 1);
+      enqueue(
+          new ArrivedMessage<>(
+              context.name(), ++lastOwnNumber, List.of(), message, null, new ArrayList<>()));
+    }
+  }
+
+  /** Call this after the step's last transaction. */
+  void endStep() {
+    takeOwn();
+    if (firstUncommitted != Long.MAX_VALUE) {
+      context.afterCommit(() -> firstUncommitted = Long.MAX_VALUE);
+    }
   }
 
   /**
@@ -154,7 +192,10 @@ public final class UndeliveredMessages<M> {
       return false;
     }
     String from =
-        queues.keySet().stream().filter(each -> !isBlocked(each)).findFirst().orElseThrow();
+        queues.keySet().stream()
+            .filter(each -> !isBlocked(each) && !awaitsCommit(each))
+            .findFirst()
+            .orElseThrow();
     queues.putLast(from, queue(from)); // Channels take turns.
     ArrivedMessage<M> first = first(from);
     Exception failure = blockIfPoison(first) ? null : deliverFirst(first);
@@ -226,6 +267,9 @@ public final class UndeliveredMessages<M> {
             for (cutline.runtime.wire.SnapshotId id : saved.getInFlightList()) {
               inFlight.add(SnapshotIds.decode(id));
             }
+            if (saved.getFrom().equals(context.name())) {
+              lastOwnNumber = Math.max(lastOwnNumber, saved.getEntry());
+            }
             loaded.add(
                 new ArrivedMessage<>(
                     saved.getFrom(),
@@ -292,6 +336,13 @@ public final class UndeliveredMessages<M> {
         .computeIfAbsent(arrival.from(), unused -> new ArrayDeque<>())
         .add(new Held<>(++lastPosition, arrival.with(null)));
     save(lastPosition, arrival);
+    countIfOwn(arrival, 1);
+  }
+
+  private void countIfOwn(ArrivedMessage<M> arrival, int change) {
+    if (arrival.from().equals(context.name())) {
+      own.count(arrival.bytes(), change);
+    }
   }
 
   private @Nullable Exception deliverFirst(ArrivedMessage<M> arrival) {
@@ -316,6 +367,7 @@ public final class UndeliveredMessages<M> {
   private void removeFirst(String from) {
     Held<M> first = queue(from).remove();
     store.delete(key(first.position()));
+    countIfOwn(first.arrival(), -1);
     blocked.remove(from);
     if (queue(from).isEmpty()) {
       queues.remove(from);
@@ -418,6 +470,7 @@ public final class UndeliveredMessages<M> {
   /** Passes on every message, to be recorded as in flight in a snapshot. */
   public void record(SnapshotId id, BiConsumer<SnapshotId, ArrivedMessage<M>> recorder) {
     check(loaded.isEmpty(), "stored messages are replayed before the first cut");
+    takeOwn();
     for (Held<M> each : queues.values().stream().flatMap(Deque::stream).toList()) {
       ArrivedMessage<M> arrival = each.arrival();
       arrival.inFlight().add(id);

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import cutline.runtime.Blame;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.Progress;
+import cutline.runtime.RequestSettings;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.MessageCodec;
 import java.util.concurrent.Callable;
@@ -38,6 +40,15 @@ public final class UserCode<S, M> {
 
   MessageCodec<S, M> codec() {
     return codec;
+  }
+
+  RequestSettings<M> requestSettings() {
+    return application.requestSettings();
+  }
+
+  /** See {@link EngineApplication#timerClock}. */
+  long time(long now) {
+    return application.timerClock(now);
   }
 
   /**
@@ -93,23 +104,32 @@ public final class UserCode<S, M> {
 
   /** Decodes a state for somebody who has asked for it, or says why that fails. */
   public S decodeState(ByteString bytes) throws MalformedException {
-    return decode(() -> codec.decodeState(bytes.toByteArray()));
+    return convert("read", () -> codec.decodeState(bytes.toByteArray()));
   }
 
   /** Like {@link #decodeState}. Not for a delivery, which must blame its message. */
   public M decodeMessage(ByteString bytes) throws MalformedException {
-    return decode(() -> codec.decodeMessage(bytes.toByteArray()));
+    return convert("read", () -> codec.decodeMessage(bytes.toByteArray()));
   }
 
-  /** A decoder changes nothing, so not even its {@link Error} is a reason to stop. */
-  private <T> T decode(Callable<T> decoder) throws MalformedException {
+  /** Encodes a service's answer as a message, or says why that fails. */
+  ByteString encodeAnswer(@Nullable M answer) throws MalformedException {
+    if (answer == null) {
+      throw new MalformedException("the answer is null");
+    }
+    return convert(
+        "write", () -> ByteString.copyFrom(WireMessages.requireFit(codec.encodeMessage(answer))));
+  }
+
+  /** A codec changes nothing, so not even its {@link Error} is a reason to stop. */
+  private <T> T convert(String verb, Callable<T> conversion) throws MalformedException {
     try {
-      return call(null, decoder);
+      return call(null, conversion);
     } catch (MalformedException e) {
       throw e;
     } catch (Exception | Error e) {
       progress.beginOwnWork();
-      throw new MalformedException("the codec can't read it: " + e, e);
+      throw new MalformedException("the codec can't %s it: %s".formatted(verb, e), e);
     }
   }
 }

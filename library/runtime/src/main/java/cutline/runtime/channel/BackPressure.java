@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * acknowledgements, A tells its own senders, and all of them refuse new work. Otherwise, B's
  * backlog would grow without limit.
  */
-final class BackPressure {
+final class BackPressure implements Pressure {
 
   /** How often a process repeats that a channel is full, in nanoseconds. */
   static final long REPEAT_INTERVAL = Duration.ofMillis(100).toNanos();
@@ -33,7 +33,7 @@ final class BackPressure {
   private long expiry;
 
   /** The channel under pressure that the peer's messages have last led to; {@code null} if none. */
-  private @Nullable BackPressure downstream;
+  private @Nullable Pressure downstream;
 
   BackPressure(Outbox outbox, int processes) {
     this.outbox = outbox;
@@ -56,16 +56,17 @@ final class BackPressure {
    * Otherwise, processes in a cycle could keep passing a report around after the channel has
    * drained.
    */
-  int distance(long now) {
+  @Override
+  public int distance(long now) {
     if (!outbox.hasRoomForMessage()) {
       return 1;
     }
     int reported = report.getFullChannelDistance();
-    return reported > 0 && reported < processes && now < expiry ? reported + 1 : 0;
+    return reported > 0 && reported <= processes && now < expiry ? reported + 1 : 0;
   }
 
   /** Remembers that a message from the peer has caused a reply on a channel under pressure. */
-  void leadsTo(BackPressure channel) {
+  void leadsTo(Pressure channel) {
     downstream = channel;
   }
 

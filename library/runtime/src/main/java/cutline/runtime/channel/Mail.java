@@ -1,5 +1,6 @@
 package cutline.runtime.channel;
 
+import cutline.runtime.Trigger;
 import cutline.runtime.network.DialFailure;
 import cutline.runtime.process.status.CallAdmission;
 import cutline.runtime.wire.Acknowledgement;
@@ -57,10 +58,18 @@ public sealed interface Mail {
   /**
    * A call to run on the process's thread.
    *
+   * @param trigger the client's request that the call handles, if any
    * @param failed receives the call's refusal, or the exception for which it was undone
    * @param crashed runs if the call stops the process with an {@link Error}
    */
   record Call(
-      CallAdmission.Need need, Runnable action, Consumer<Exception> failed, Runnable crashed)
+      CallAdmission.Need need,
+      @Nullable Trigger trigger,
+      Runnable action,
+      Consumer<Exception> failed,
+      Runnable crashed)
       implements Mail {}
+
+  /** Work of the process's own, such as noting a service's answer. It is no transaction. */
+  record Task(Runnable work) implements Mail {}
 }

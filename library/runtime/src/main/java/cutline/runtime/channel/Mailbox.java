@@ -9,7 +9,7 @@ import java.util.function.IntPredicate;
  * Events waiting for a process, in order of arrival. Any thread may post events, but only one
  * thread may take them. The mailbox needs no size limit of its own: each connection stops reading
  * while too many of its entries are waiting, and {@code CallAdmission.onArrival} or the bank's
- * {@code ControlConnection} limits the calls.
+ * {@code ControlConnection} limits the calls. A service's limit does so for its tasks.
  */
 public final class Mailbox {
 

@@ -48,9 +48,6 @@ public final class Outbox {
     }
   }
 
-  /** With this many unacknowledged bytes of messages, the application can send only replies. */
-  private static final long MAX_BACKLOG_BYTES = 64 * 1024 * 1024;
-
   private static final long MAX_HELD_BYTES = 16 * 1024 * 1024;
 
   /** How many entries may be sent before the first of them is acknowledged. */
@@ -181,7 +178,7 @@ public final class Outbox {
   }
 
   public boolean hasRoomForMessage() {
-    return count(Kind.MESSAGE) < limits.backlog() && bytes(Kind.MESSAGE) < MAX_BACKLOG_BYTES;
+    return !limits.isFull(count(Kind.MESSAGE), bytes(Kind.MESSAGE));
   }
 
   /**
@@ -190,7 +187,7 @@ public final class Outbox {
    */
   public boolean fitsIntoSnapshot() {
     return count(Kind.MESSAGE) <= 2L * limits.backlog()
-        && bytes(Kind.MESSAGE) <= 2 * MAX_BACKLOG_BYTES;
+        && bytes(Kind.MESSAGE) <= 2 * ChannelLimits.BACKLOG_BYTES;
   }
 
   /**

@@ -250,16 +250,14 @@ public final class Peer {
     return outbox.bytes(Outbox.Kind.REPORT);
   }
 
-  /** Returns whether the backlog is full, or messages to the peer lead to a full channel. */
-  public boolean isUnderPressure(long now) {
-    return pressure.distance(now) > 0;
+  /** Says whether the backlog is full, or messages to the peer lead to a full channel. */
+  public Pressure pressure() {
+    return pressure;
   }
 
-  /**
-   * Remembers that a message from this peer has caused a reply to a peer that is under pressure.
-   */
-  public void causedReplyTo(Peer congested) {
-    pressure.leadsTo(congested.pressure);
+  /** Remembers that a message from this peer has added to something that is under pressure. */
+  public void causedWorkFor(Pressure congested) {
+    pressure.leadsTo(congested);
   }
 
   /** Returns why the peer accepts no more messages; empty if it does. */

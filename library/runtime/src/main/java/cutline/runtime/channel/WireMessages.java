@@ -209,7 +209,7 @@ public final class WireMessages {
     }
     Set<String> others = new TreeSet<>();
     for (ChannelState channel : reported) {
-      if (!others.add(channel.getFrom())) {
+      if (!channel.getIsService() && !others.add(channel.getFrom())) {
         throw new MalformedException("it names the channel from " + channel.getFrom() + " twice");
       }
     }

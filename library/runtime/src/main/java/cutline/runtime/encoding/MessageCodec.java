@@ -42,6 +42,14 @@ public interface MessageCodec<S, M> {
   byte[] encodeMessage(M message);
 
   /**
+   * Returns bytes that are the same for equal messages, if possible even after their type has
+   * gained a field, and that differ for all others. The message has been encoded before.
+   */
+  default byte[] canonicalForm(M message) {
+    return encodeMessage(message);
+  }
+
+  /**
    * Decodes a message, which may come from an attacker.
    *
    * @throws MalformedException if the bytes aren't a valid message

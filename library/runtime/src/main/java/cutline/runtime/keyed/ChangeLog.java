@@ -60,7 +60,7 @@ final class ChangeLog {
           String rest = StoreKey.KEYED.rest(key);
           if (rest.contains(" ")) {
             rows.add(apply(rest, value));
-          } else if (!key.equals(StoreKey.HAS_CHUNKS)) {
+          } else if (!key.equals(StoreKey.NEEDS_0_2_0)) {
             load(Long.parseLong(rest), value);
           }
         });

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>So a cut depends on all later ones, even if their snapshots have failed. A cut that is
  * released stays until it is the oldest, or until it is merged into the cut before it.
+ *
+ * <p>Among its old values, a cut may have <i>notes</i> of things that have happened since; see
+ * {@link RequestEntries}. They are stored, merged and dropped in the same way.
  */
 public final class Cuts {
 
@@ -189,6 +192,10 @@ public final class Cuts {
     return List.of();
   }
 
+  List<Long> all() {
+    return List.copyOf(cuts.keySet());
+  }
+
   /** Keeps this cut while its snapshot might be restored. {@code null} ends that. */
   public void pin(@Nullable SnapshotId id) {
     pinned = id;
@@ -204,6 +211,14 @@ public final class Cuts {
     if (!cuts.isEmpty() && (old == null ? !removed.contains(key) : old.keptFor() != generation)) {
       keptCount++;
       append(cuts.lastKey(), key, old == null ? new Cell(key, null) : old);
+    }
+  }
+
+  /** Adds a note to the newest cut, if there is one, and it has no note with this key. */
+  void note(String key, byte[] value) {
+    if (!cuts.isEmpty() && removed.add(key)) {
+      keptCount++;
+      append(cuts.lastKey(), key, new Cell(key, value));
     }
   }
 
@@ -292,9 +307,14 @@ public final class Cuts {
   /** Adds a divider if one is due. {@code entries} is the current number of entries. */
   void limitSurplus(int entries) {
     if (keptCount > entries + MAX_SURPLUS) {
-      add(new Cut(NO_SNAPSHOT + cuts.lastKey(), Use.DIVIDER));
-      dropOldest();
+      addDivider();
     }
+  }
+
+  /** Adds a cut that belongs to no snapshot. */
+  public void addDivider() {
+    add(new Cut(NO_SNAPSHOT + (cuts.isEmpty() ? 0 : cuts.lastKey()), Use.DIVIDER));
+    dropOldest();
   }
 
   /**

@@ -4,6 +4,7 @@ import cutline.runtime.DueTime;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.process.CallGuard;
+import cutline.runtime.wire.SavedRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -54,10 +55,27 @@ public final class KeyedMaps {
       throw new IllegalArgumentException(
           "keyed state can't hold %s: use a class such as Long".formatted(type));
     }
-    if (type != DueTime.class) {
+    if (type == SavedRequest.class) {
+      return new KeyedMap<>(this, name, type);
+    } else if (type != DueTime.class) {
       DueTime.requireOtherMap(name);
     }
     return new KeyedMap<>(this, KeyedState.requireName(name), type);
+  }
+
+  public CallGuard guard() {
+    return guard;
+  }
+
+  /** Returns a map's size, with the changes of the current call, if there is one. */
+  public int count(String name) {
+    return state.size(name) + growth.getOrDefault(name, 0);
+  }
+
+  /** Removes an entry between two calls. */
+  public void removeAtOnce(String name, String key) {
+    lastDecoded = null;
+    state.set(name + " " + key, null);
   }
 
   /** Returns the entries that the current call has changed; {@code null} for a removed one. */
@@ -144,7 +162,7 @@ public final class KeyedMaps {
 
   int size(String name) {
     guard.requireCall();
-    return state.size(name) + growth.getOrDefault(name, 0);
+    return count(name);
   }
 
   boolean contains(String key) {

@@ -5,6 +5,7 @@ import static cutline.runtime.Invariant.check;
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.DueTime;
+import cutline.runtime.RequestMaps;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.store.Store;
@@ -22,6 +23,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +58,7 @@ public final class KeyedState {
 
   private final Cuts cuts;
   private final TimerQueue timers = new TimerQueue();
+  private final RequestEntries requests;
 
   /**
    * For each cut that is being read piece by piece, the values at the cut of all entries that have
@@ -77,6 +80,7 @@ public final class KeyedState {
     this.cuts = cuts;
     this.entries = new ChangeLog(store, seed);
     this.sorted = new KeyOrder(entries.cells(), store.progress());
+    this.requests = new RequestEntries(store, cuts, entries, sorted);
     String first = sorted.ceiling("");
     while (first != null) {
       first = sorted.ceiling(loadMap(first));
@@ -96,6 +100,8 @@ public final class KeyedState {
             advance();
             if (name.equals(DueTime.MAP)) {
               timers.changed(cell.key(), null, cell.value());
+            } else if (RequestMaps.isReserved(name)) {
+              requests.loaded(cell);
             }
             return true;
           });
@@ -119,6 +125,10 @@ public final class KeyedState {
     return timers;
   }
 
+  public RequestEntries requests() {
+    return requests;
+  }
+
   /** Returns the timer with this key; {@code null} if there is none. */
   public TimerQueue.@Nullable Timer timer(String key) {
     String entry = DueTime.MAP + " " + key;
@@ -132,7 +142,7 @@ public final class KeyedState {
    * @throws IllegalArgumentException if the name or the key is invalid
    */
   public static String key(String name, String key) {
-    return requireName(name) + " " + requireKey(name, key);
+    return (RequestMaps.isReserved(name) ? name : requireName(name)) + " " + requireKey(name, key);
   }
 
   static String requireKey(String name, String key) {
@@ -223,6 +233,13 @@ public final class KeyedState {
 
   /** Changes an entry. If {@code value} is {@code null}, deletes the entry. */
   void set(String key, byte @Nullable [] value) {
+    if (value != null && RequestMaps.isReserved(key)) {
+      requests.made(key, value, forgotten -> change(forgotten, null));
+    }
+    change(key, value);
+  }
+
+  private void change(String key, byte @Nullable [] value) {
     advance();
     Cell old = entries.get(key);
     if (old == null ? value == null : old.holds(value)) {
@@ -231,6 +248,8 @@ public final class KeyedState {
     keepForCuts(key, old);
     if (DueTime.isTimer(key)) {
       timers.changed(key, get(key), value);
+    } else if (RequestMaps.isReserved(key)) {
+      requests.changed(key, old, value);
     }
     Cell cell = entries.set(key, value);
     cuts.markKept(key, value == null ? null : cell);
@@ -262,12 +281,16 @@ public final class KeyedState {
     sizes.merge(key.substring(0, key.indexOf(' ')), change, Integer::sum);
   }
 
-  /** Makes a cut. If there are no entries, no cut is needed, and the result is {@code false}. */
-  public boolean cut(SnapshotId id) {
-    if (entries.size() > 0) {
+  /**
+   * Makes a cut, and returns whether it has. A process without entries needs none, unless it has
+   * services, whose requests leave notes in it.
+   */
+  public boolean cut(SnapshotId id, boolean hasServices) {
+    boolean isNeeded = entries.size() > 0 || hasServices;
+    if (isNeeded) {
       cuts.add(id);
     }
-    return entries.size() > 0;
+    return isNeeded;
   }
 
   /**
@@ -331,7 +354,7 @@ public final class KeyedState {
       cuts.read(
           cut,
           entry -> {
-            if (!old.containsKey(entry.getKey())) {
+            if (!RequestEntries.isNote(entry) && !old.containsKey(entry.getKey())) {
               old.put(entry.getKey(), value(entry));
             }
           });
@@ -363,9 +386,10 @@ public final class KeyedState {
    * Carries out a restore that has begun, if any. Its changes count like all others, so they leave
    * every cut intact: later snapshots can still be restored, and after a crash, it starts over.
    *
+   * @param time when the requests that it undoes count as forgotten
    * @return whether there was one
    */
-  public boolean finishRestore() throws Store.StoreException {
+  public boolean finishRestore(long time) throws Store.StoreException {
     List<String> wanted = new ArrayList<>();
     store.scan(
         StoreKey.ROLLBACK.key(), (key, id) -> wanted.add(new String(id, StandardCharsets.UTF_8)));
@@ -382,11 +406,14 @@ public final class KeyedState {
     while (wanted.getFirst().isEmpty() && entries.size() > 0) {
       rollBack(Objects.requireNonNull(sorted.ceiling("")), null);
     }
-    for (long cut : cuts.since(wanted.getFirst()).reversed()) {
+    List<Long> since = cuts.since(wanted.getFirst());
+    Set<Long> withNotes = new TreeSet<>(wanted.getFirst().isEmpty() ? cuts.all() : List.of());
+    for (long cut : since.reversed()) {
       // Entries that shrink go first, so that memory never has to hold more than at either cut.
-      undo(cut, true);
-      undo(cut, false);
+      undo(cut, true, withNotes, time);
+      undo(cut, false, withNotes, time);
     }
+    requests.listForgotten(withNotes, time, this::rollBack);
     store.delete(StoreKey.ROLLBACK.key());
     saveChanges();
     store.commit();
@@ -395,24 +422,28 @@ public final class KeyedState {
 
   /**
    * Puts back the old values of one cut; if {@code onlyIfSmaller}, only those that take no extra
-   * memory.
+   * memory. If the cut has a note, adds it to {@code withNotes}.
    */
-  private void undo(long cut, boolean onlyIfSmaller) throws Store.StoreException {
+  private void undo(long cut, boolean onlyIfSmaller, Set<Long> withNotes, long time)
+      throws Store.StoreException {
     cuts.forEachChunk(
         cut,
         (chunk, old) -> {
           for (KeyedEntry entry = old.next(); entry != null; entry = old.next()) {
             advance();
             byte[] current = get(entry.getKey());
-            if (!onlyIfSmaller || (current != null && entry.getValue().size() <= current.length)) {
-              rollBack(entry.getKey(), value(entry));
+            if (RequestEntries.isNote(entry)) {
+              withNotes.add(cut);
+            } else if (!onlyIfSmaller
+                || (current != null && entry.getValue().size() <= current.length)) {
+              rollBack(entry.getKey(), RequestEntries.restored(entry, time));
             }
           }
         });
   }
 
   private void rollBack(String key, byte @Nullable [] value) throws Store.StoreException {
-    set(key, value);
+    change(key, value);
     if (entries.unsavedCount() > store.largeBatch() / MAX_BYTES) {
       saveChanges();
       cuts.limitSurplusInRestore(entries.size());

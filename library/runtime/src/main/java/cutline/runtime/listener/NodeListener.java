@@ -60,7 +60,7 @@ public interface NodeListener<S, M> {
   default void restored(SnapshotId snapshot) {}
 
   /**
-   * Called for each peer after each commit.
+   * Called after each commit for each peer, and in the library, for each service and this process.
    *
    * @param backlog how many messages the peer hasn't acknowledged
    * @param isBlocked whether a message from the peer is blocked
@@ -74,6 +74,18 @@ public interface NodeListener<S, M> {
    *     EngineApplication#timerClock}; {@link Deadlines#NEVER} if there is no timer
    */
   default void measuredTimers(long earliestTimer) {}
+
+  /**
+   * Called after each commit for each service, and with an empty name, for the clients.
+   *
+   * @param unanswered how many requests have no answer yet
+   * @param oldest when the oldest of them was made, on {@link EngineApplication#timerClock}; {@link
+   *     Deadlines#NEVER} if there is none
+   */
+  default void measuredRequests(String service, int unanswered, long oldest) {}
+
+  /** Called when a service has failed to answer a request. It is called again later. */
+  default void attemptFailed(String service, String id, Throwable cause) {}
 
   /** Called when this process has changed its peers, or finds that another has different ones. */
   default void membershipChanged(String sentence) {}

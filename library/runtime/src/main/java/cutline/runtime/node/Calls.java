@@ -55,7 +55,7 @@ final class Calls {
 
   private @Nullable Exception invoke(Mail.Call call, ApplicationInvoker<?, ?> invoker) {
     try {
-      return invoker.call(null, call.action());
+      return invoker.call(call.trigger(), call.action());
     } catch (Error e) {
       call.crashed().run();
       throw e;

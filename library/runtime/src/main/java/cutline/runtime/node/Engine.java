@@ -1,5 +1,6 @@
 package cutline.runtime.node;
 
+import cutline.runtime.ClientRequest;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.Invariant;
@@ -132,7 +133,15 @@ public final class Engine<S, M> {
 
   private Epoch<S, M> load(LocalProcess local, boolean acceptsLoss) throws Store.StoreException {
     return new Epoch<>(
-        context, userCode, links, startup, keyed, unreportedRestores, local, acceptsLoss);
+        context,
+        userCode,
+        links,
+        startup,
+        keyed,
+        work -> mailbox.post(new Mail.Task(work)),
+        unreportedRestores,
+        local,
+        acceptsLoss);
   }
 
   /**
@@ -208,8 +217,7 @@ public final class Engine<S, M> {
     epoch.inboxes().runDue(now);
     calls.runDue(transactions.invoker(), now);
     ticks.runDue(transactions, now);
-    transactions.timers().runDue(now);
-    transactions.endStep(now);
+    transactions.runDue(now);
     epoch.inboxes().failStalledSnapshots(now);
     epoch.snapshots().runDue(now);
     startup.warnIfWaiting(now);
@@ -231,6 +239,7 @@ public final class Engine<S, M> {
     switch (item) {
       case Mail.Arrived arrived -> epoch.inboxes().arrived(arrived, now);
       case Mail.Call call -> calls.arrived(call, epoch.transactions().invoker(), now);
+      case Mail.Task task -> task.work().run();
       case Mail.ConnectionEvent event -> {
         boolean wasProbing = !context.status().mayConnect();
         epoch.handshakes().handle(event, now);
@@ -338,6 +347,7 @@ public final class Engine<S, M> {
       context.progress().beginOwnWork();
       action.run();
     }
+    epoch.transactions().measure();
     answers.forget();
   }
 
@@ -376,10 +386,17 @@ public final class Engine<S, M> {
    */
   public <T extends @Nullable Object> CompletableFuture<T> call(
       Need need, Function<NodeAccess<S, M>, T> action) {
+    return call(need, null, action);
+  }
+
+  /** Like {@link #call(Need, Function)}, for an action that handles a client's request. */
+  public <T extends @Nullable Object> CompletableFuture<T> call(
+      Need need, @Nullable ClientRequest request, Function<NodeAccess<S, M>, T> action) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     mailbox.post(
         new Mail.Call(
             need,
+            request,
             () -> context.afterCommit(new Answers.Answer<>(answer, action.apply(access))),
             answer::completeExceptionally,
             () -> answers.blame(answer)));
@@ -394,6 +411,7 @@ public final class Engine<S, M> {
     mailbox.post(
         new Mail.Call(
             Need.NOTHING,
+            null,
             () -> action.accept(access),
             failure -> context.listener().failed("an action was undone", failure),
             () -> {}));
@@ -440,7 +458,7 @@ public final class Engine<S, M> {
    * name, a space and their key. A removed entry is {@code null}.
    */
   public Map<String, @Nullable Object> keyedChanges() {
-    return epoch.transactions().invoker().keyedChanges();
+    return epoch.transactions().sender().keyedChanges();
   }
 
   /** Sets an action that tells the driver of new mail. It runs on the thread that brings it. */

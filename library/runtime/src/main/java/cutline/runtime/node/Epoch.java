@@ -14,6 +14,7 @@ import cutline.runtime.snapshot.RestoreProtocol;
 import cutline.runtime.snapshot.SnapshotProtocols;
 import cutline.runtime.store.Store;
 import java.util.Map;
+import java.util.concurrent.Executor;
 
 /**
  * Everything that a restore replaces: the channels' logs, the application's transactions, and the
@@ -35,7 +36,7 @@ final class Epoch<S, M> {
    * Loads an epoch from the store. Except for {@code local}, the arguments last as long as the
    * process.
    *
-   * <p>Only {@link Transactions#load} may commit, to finish an interrupted restore. A start that is
+   * <p>Only {@link Transactions} may commit, to finish an interrupted restore. A start that is
    * refused must leave the store as it was, so the identity and the peers are checked before that.
    * The new incarnation, the membership and the handshakes' history must share one commit, so they
    * are saved after it.
@@ -48,6 +49,7 @@ final class Epoch<S, M> {
       Links links,
       StartupCheck startup,
       KeyedState keyed,
+      Executor mailbox,
       Map<String, Long> unreportedRestores,
       LocalProcess local,
       boolean acceptsLoss)
@@ -60,7 +62,8 @@ final class Epoch<S, M> {
     }
     // Here is the one cycle: the snapshot machine delivers a message, the application replies, and
     // the machine counts the reply. So the application reaches the machine through this epoch.
-    transactions = Transactions.load(context, userCode, local, peers, keyed, this::machine);
+    transactions =
+        new Transactions<>(context, userCode, local, peers, keyed, mailbox, this::machine);
     snapshots =
         SnapshotProtocols.load(context, local, peers, keyed, transactions, unreportedRestores);
     local.save(local.lastSnapshot());
@@ -119,8 +122,7 @@ final class Epoch<S, M> {
 
   /** Returns when the next step has work to apply. */
   long dueAt(long now) {
-    long application = Math.min(inboxes.dueAt(now), transactions.timers().dueAt(now));
-    application = Math.min(application, transactions.pause().dueAt());
+    long application = Math.min(inboxes.dueAt(now), transactions.dueAt(now));
     return hasResumed ? Math.min(application, snapshots.dueAt(now)) : now;
   }
 
@@ -130,6 +132,7 @@ final class Epoch<S, M> {
     snapshots
         .fetcher()
         .failAll("snapshot %s was restored meanwhile".formatted(restore.attempt().snapshot()));
+    transactions.end();
     peers.resetLinks();
   }
 

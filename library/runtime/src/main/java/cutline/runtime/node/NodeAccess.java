@@ -6,9 +6,12 @@ import cutline.core.LocalSnapshot;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.ChannelLimits;
+import cutline.runtime.ClientRequest;
 import cutline.runtime.EngineRefusedException;
+import cutline.runtime.RestoredException;
 import cutline.runtime.Sender;
 import cutline.runtime.application.ApplicationInvoker;
+import cutline.runtime.application.TransactionSender;
 import cutline.runtime.application.Transactions;
 import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.Peer;
@@ -52,6 +55,10 @@ public final class NodeAccess<S, M> implements Sender<M> {
     return transactions().invoker();
   }
 
+  private TransactionSender<S, M> sender() {
+    return transactions().sender();
+  }
+
   private Transactions<S, M> transactions() {
     return engine.epoch().transactions();
   }
@@ -73,7 +80,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
     try {
       return snapshots().initiator().initiate(request, timeout, begin(timeout));
     } catch (AssertionError e) {
-      throw invoker().remember(e);
+      throw sender().remember(e);
     }
   }
 
@@ -113,7 +120,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
     try {
       snapshots().restores().begin(request, snapshot, tag, timeout, begin(timeout));
     } catch (AssertionError e) {
-      throw invoker().remember(e);
+      throw sender().remember(e);
     }
   }
 
@@ -193,7 +200,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
       action.accept(transactions().undelivered());
       invoker().savepoint();
     } catch (AssertionError e) {
-      throw invoker().remember(e);
+      throw sender().remember(e);
     }
   }
 
@@ -212,6 +219,16 @@ public final class NodeAccess<S, M> implements Sender<M> {
    */
   public void retryTimer(String key) {
     transactions().timers().retry(key);
+  }
+
+  /**
+   * Passes a client's request to the application, unless its key is known.
+   *
+   * @param caller gets the key's reply once that is durable, or a {@link RestoredException}
+   * @throws EngineRefusedException if the key belongs to another message, or there is no room
+   */
+  public void accept(ClientRequest request, M message, CompletableFuture<M> caller) {
+    transactions().request(request, message, caller);
   }
 
   /** Returns how far the start-up check has come. */
@@ -303,31 +320,46 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   @Override
   public void send(String to, M message) {
-    invoker().send(to, message);
+    sender().send(to, message);
+  }
+
+  @Override
+  public String name() {
+    return sender().name();
+  }
+
+  @Override
+  public void reply(String key, M reply) {
+    sender().reply(key, reply);
+  }
+
+  @Override
+  public void request(String service, String key, M request) {
+    sender().request(service, key, request);
   }
 
   @Override
   public boolean isConnected(String to) {
-    return invoker().isConnected(to);
+    return sender().isConnected(to);
   }
 
   @Override
   public int inTransit(String to) {
-    return invoker().inTransit(to);
+    return sender().inTransit(to);
   }
 
   @Override
   public int unacknowledged(String to) {
-    return invoker().unacknowledged(to);
+    return sender().unacknowledged(to);
   }
 
   @Override
   public <V> SortedMap<String, V> keyedState(String name, Class<V> type) {
-    return invoker().keyedState(name, type);
+    return sender().keyedState(name, type);
   }
 
   @Override
   public void afterCommit(Runnable action) {
-    invoker().afterCommit(action);
+    sender().afterCommit(action);
   }
 }

@@ -1,5 +1,7 @@
 package cutline.runtime.node;
 
+import cutline.runtime.Blame;
+import cutline.runtime.ClientRequest;
 import cutline.runtime.Progress;
 import cutline.runtime.Progress.Activity;
 import cutline.runtime.Trigger;
@@ -238,9 +240,11 @@ public final class Watchdog implements AutoCloseable {
                   name,
                   culprit,
                   cause,
-                  activity.blame() instanceof Trigger
-                      ? "blocks it, until you retry it or give it up"
-                      : "tries them one at a time"));
+                  switch (activity.blame()) {
+                    case ClientRequest request -> "refuses its key";
+                    case Trigger trigger -> "blocks it, until you retry it or give it up";
+                    case Blame.Suspects suspects -> "tries them one at a time";
+                  }));
     } catch (Store.StoreException e) {
       log.log(Level.ERROR, "%s can't block %s: %s".formatted(name, culprit, e.getMessage()));
     }

@@ -104,7 +104,7 @@ public final class BufferedStore {
       String chunk = key + "+" + padded(number, 4);
       int from = number * CHUNK_BYTES;
       if (from < value.length) {
-        put(StoreKey.HAS_CHUNKS, new byte[0]);
+        put(StoreKey.NEEDS_0_2_0, new byte[0]);
         put(
             chunk,
             Arrays.copyOfRange(value, from, from + Math.min(CHUNK_BYTES, value.length - from)));

@@ -226,6 +226,8 @@ public final class PartRecorder<S, M> {
     part.state = PartState.FINISHED;
     store.put(PartKey.UNDECIDED.key(id), new byte[0]);
     finished.add(part);
+    part.channels.forEach(
+        (from, channel) -> channel.setIsService(context.topology().index(from) < 0));
     long reported =
         part.channels.values().stream().mapToLong(ChannelState.Builder::getMessagesCount).sum();
     check(reported == part.messages, "a report contains every recorded message");

@@ -42,6 +42,9 @@ public enum StoreKey {
   /** The poison records of timers that have crashed or hung a process, by the timer's key. */
   POISON_TIMER("timer note ", OnRestore.KEEP),
 
+  /** The poison records of clients' requests that have crashed or hung a process, by key. */
+  POISON_REQUEST("request note ", OnRestore.KEEP),
+
   /**
    * Copies of the poison records, for when a restore brings a timer or, by snapshot, a message
    * back.
@@ -129,10 +132,11 @@ public enum StoreKey {
   }
 
   /**
-   * Marks a store that has had a state in several chunks. Version 0.1.0 would take each chunk for a
-   * whole state, but refuses a store with this key, which it reads as a corrupt part of the log.
+   * Marks a store that has had a state in several chunks, or a request. Version 0.1.0 would take
+   * each chunk for a whole state, and never answer a request. But it refuses a store with this key,
+   * which it reads as a corrupt part of the log.
    */
-  public static final String HAS_CHUNKS = "keyed needs-Cutline-0.2.0";
+  public static final String NEEDS_0_2_0 = "keyed needs-Cutline-0.2.0";
 
   private static final StoreKey[] ALL = values();
 

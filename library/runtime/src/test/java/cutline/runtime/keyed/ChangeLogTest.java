@@ -48,7 +48,7 @@ class ChangeLogTest {
     void start() throws StoreException {
       buffered = new BufferedStore(store);
       keyed = new KeyedState(buffered, new Cuts(buffered, 100, _ -> {}), 1);
-      keyed.finishRestore();
+      keyed.finishRestore(0);
       keyed.convertRows();
       current = new TreeMap<>(committed);
       assertIsAsExpected();
@@ -69,7 +69,7 @@ class ChangeLogTest {
       KeyedState.beginRestore(buffered, id, true);
       current = new TreeMap<>(atCut);
       commit();
-      keyed.finishRestore();
+      keyed.finishRestore(0);
       assertIsAsExpected();
     }
 
@@ -115,7 +115,7 @@ class ChangeLogTest {
           String value = step + "é".repeat(random.nextInt(3) * 400);
           process.set("book " + random.nextInt(350), random.nextInt(3) == 0 ? null : value);
         }
-        if (step % 8 == 0 && process.keyed.cut(new SnapshotId("A", 1, cuts.size() + 1))) {
+        if (step % 8 == 0 && process.keyed.cut(new SnapshotId("A", 1, cuts.size() + 1), false)) {
           cuts.add(new TreeMap<>(process.current));
         }
         process.commit();
@@ -153,7 +153,7 @@ class ChangeLogTest {
     Owner process = new Owner();
     process.writeRows(2_000);
     BufferedStore failedStart = new BufferedStore(process.store);
-    new KeyedState(failedStart, new Cuts(failedStart, 16, _ -> {}), 1).finishRestore();
+    new KeyedState(failedStart, new Cuts(failedStart, 16, _ -> {}), 1).finishRestore(0);
     assertThat(failedStart.isEmpty()).isTrue();
     assertThat(process.rows()).hasSize(2_000);
 
@@ -256,7 +256,7 @@ class ChangeLogTest {
   void aRestoreNeedsNoQueryForEachSmallCommit() throws StoreException {
     Owner process = filled(1);
     Map<String, String> atCut = new TreeMap<>(process.current);
-    process.keyed.cut(new SnapshotId("A", 1, 1));
+    process.keyed.cut(new SnapshotId("A", 1, 1), false);
     for (int key = 0; key < 500; key++) {
       process.set("book " + key, "new");
       process.commit();

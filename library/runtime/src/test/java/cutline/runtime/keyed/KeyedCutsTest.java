@@ -53,7 +53,7 @@ class KeyedCutsTest {
   private void cut(int times, Cuts.Use use) {
     for (int i = 0; i < times; i++) {
       SnapshotId id = new SnapshotId("A", 1, ++cuts);
-      assertThat(keyed.cut(id)).isTrue();
+      assertThat(keyed.cut(id, false)).isTrue();
       uses.put(id, use);
       keyed.cuts().update(each -> requireNonNull(uses.get(each)));
     }
@@ -69,12 +69,12 @@ class KeyedCutsTest {
     commit();
     KeyedState.beginRestore(buffered, id, hadEntries);
     buffered.commit();
-    keyed.finishRestore();
+    keyed.finishRestore(0);
   }
 
   private void restart() throws Exception {
     keyed = load(buffered);
-    keyed.finishRestore();
+    keyed.finishRestore(0);
     keyed.cuts().update(each -> requireNonNull(uses.get(each)));
   }
 
@@ -292,7 +292,7 @@ class KeyedCutsTest {
 
   @Test
   void nothingIsKeptForACutWithoutEntries() throws Exception {
-    assertThat(keyed.cut(FIRST)).isFalse();
+    assertThat(keyed.cut(FIRST, false)).isFalse();
     assertThat(keyed.cuts().isEmpty()).isTrue();
     set(1, 1);
     assertThat(keyed.save()).isTrue();

@@ -1,0 +1,90 @@
+package cutline.runtime.application;
+
+import static cutline.runtime.time.Deadlines.NEVER;
+
+import cutline.runtime.EngineService;
+import cutline.runtime.keyed.KeyedMaps;
+import cutline.runtime.keyed.RequestEntries;
+import cutline.runtime.listener.Warning;
+import cutline.runtime.process.NodeContext;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** All services of a process. Calling them starts new work, so they wait whenever timers do. */
+public final class Services<M> {
+
+  private final NodeContext<?, M> context;
+  private final RequestEntries stored;
+  private final Pause pause;
+  private final SortedMap<String, ServiceCalls<M>> all = new TreeMap<>();
+
+  Services(
+      NodeContext<?, M> context,
+      UserCode<?, M> userCode,
+      RequestEntries stored,
+      KeyedMaps maps,
+      Executor mailbox,
+      Pause pause) {
+    this.context = context;
+    this.stored = stored;
+    this.pause = pause;
+    SortedMap<String, EngineService<M>> services = userCode.requestSettings().services();
+    services.forEach((name, service) ->
+        all.put(name, new ServiceCalls<>(context, userCode, stored, maps, mailbox, name, service)));
+  }
+
+  /** Finds the unanswered requests. Those to an unknown service stay for a later start. */
+  void load() {
+    all.values().forEach(ServiceCalls::load);
+    for (String name : stored.services()) {
+      if (!all.containsKey(name)) {
+        context.warn(
+            new Warning(
+                Warning.Kind.BLOCKED,
+                "%s has unanswered requests to '%s', which wait until you start it with that service"
+                    .formatted(context.name(), name)));
+      }
+    }
+  }
+
+  public boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  @Nullable ServiceCalls<M> find(String name) {
+    return all.get(name);
+  }
+
+  ServiceCalls<M> get(String name) {
+    ServiceCalls<M> service = find(name);
+    if (service == null) {
+      throw new IllegalArgumentException(
+          "%s has no service '%s', only %s".formatted(context.name(), name, all.keySet()));
+    }
+    return service;
+  }
+
+  long dueAt(UndeliveredMessages<M> undelivered) {
+    long next = NEVER;
+    for (ServiceCalls<M> service : all.values()) {
+      next = Math.min(next, service.dueAt(undelivered));
+    }
+    return Math.max(next, pause.earliestTimer());
+  }
+
+  void runDue(ApplicationInvoker<?, M> invoker, UndeliveredMessages<M> undelivered, long now) {
+    if (pause.earliestTimer() <= now) {
+      all.values().forEach(service -> service.runDue(invoker, undelivered, now));
+    }
+  }
+
+  void measure(UndeliveredMessages<M> undelivered) {
+    all.values().forEach(service -> service.measure(undelivered));
+  }
+
+  void end() {
+    all.values().forEach(ServiceCalls::end);
+  }
+}
