@@ -73,6 +73,10 @@
  * @property {Object<string, number>} [balances]
  * @property {number} [sum]
  *
+ * @typedef {object} Requests requests for snapshots that aren't in the log
+ * @property {string[]} awaited the branches that were asked for a snapshot, but haven't started it
+ * @property {{status: string, reason: string|null}|null} failure the latest request, if it has failed and no snapshot has started since
+ *
  * @typedef {object} Member one process's part in a snapshot
  * @property {string} process
  * @property {number|null} firstMarker
@@ -141,6 +145,7 @@
  * @property {number|null} sent
  * @property {number|null} received
  * @property {number|null} caused the `record` event that the transfer caused, if any
+ * @property {string[]} forward the snapshots at whose cuts it was in flight
  * @property {string[]} backward
  * @property {string[]} recorded
  *

@@ -1,13 +1,14 @@
-/** Plays a growing log through a network that delays and batches at random, with a user who presses keys at random. */
+/** Plays a growing log through a network that delays, batches and fails at random, with a user who presses keys at random. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seeded } from "./seeded.js";
 
 const NAMES = ["A", "B", "C"];
+const RETRY_DELAY = 1_000;
 const SEEDS = Number(process.env.SEEDS ?? 60);
 
-Object.assign(globalThis, { window: {}, document: { hidden: false } });
+Object.assign(globalThis, { window: {}, location: {}, document: { hidden: false } });
 Object.defineProperty(globalThis, "navigator", { value: {} });
 Object.defineProperty(globalThis, "localStorage", { value: { getItem: () => "" } });
 const { Player } = await import("../../main/resources/cutline/console/page/player.js");
@@ -64,13 +65,16 @@ class Log {
 function connect(log, random) {
   const due = [];
   const later = () => new Promise((resolve) => due.push(resolve));
-  globalThis.setTimeout = () => 0;
+  globalThis.setTimeout = (task, delay) => (delay === RETRY_DELAY ? due.push(task) : 0);
   globalThis.fetch = async (address) => {
     const query = new URL(address, "http://localhost").searchParams;
     const at = Number(query.get("at"));
     await later();
     const answer = log.state(at < 0 ? Math.max(0, log.last + at) : at, Number(query.get("events")));
     await later();
+    if (random(10) === 0) {
+      throw new TypeError("Failed to fetch");
+    }
     return { ok: true, json: async () => answer };
   };
   globalThis.EventSource = class extends EventTarget {

@@ -121,7 +121,9 @@ public final class LogVerifier {
       }
       VectorClock known = withoutMarkers.next(event);
       switch (event.details()) {
-        case EventDetails.RecordState record -> {
+        // A branch may still record for a snapshot that has failed, such as after a restart. That
+        // is no part of the cut, which would otherwise look complete.
+        case EventDetails.RecordState record when !aborted.containsKey(record.snapshot()) -> {
           Event earlier = cuts.computeIfAbsent(record.snapshot(), Cut::new).put(event);
           if (earlier != null) {
             repeatedRecords
@@ -140,7 +142,11 @@ public final class LogVerifier {
           cuts.computeIfAbsent(snapshot, Cut::new);
           aborted.putIfAbsent(
               snapshot,
-              event.process() + " abandoned the snapshot" + (reason == null ? "" : ": " + reason));
+              reason != null && reason.startsWith("canceled")
+                  ? reason
+                  : event.process()
+                      + " abandoned the snapshot"
+                      + (reason == null ? "" : ": " + reason));
         }
         case EventDetails.Gap(String reason, Long _) ->
             gaps.computeIfAbsent(event.process(), _ -> new TreeMap<>()).put(event.seq(), reason);

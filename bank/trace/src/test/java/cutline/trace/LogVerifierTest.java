@@ -196,6 +196,15 @@ class LogVerifierTest {
   }
 
   @Test
+  void aRecordAfterACancellationIsNoPartOfTheCut() {
+    history.record("B", "0");
+    history.then("B", new EventDetails.Abort("0", "canceled (no report from D)"));
+    history.record("D", "0");
+    assertThat(verdict().reason()).isEqualTo("canceled (no report from D)");
+    assertThat(verdict().cut().records()).containsOnlyKeys("B");
+  }
+
+  @Test
   void aGapBeforeTheCutDoesNotMatterIfTheTotalIsRight() {
     history.send("B", "D", 40);
     history.with("D", 90).then("D", new EventDetails.Gap("its receipt"));

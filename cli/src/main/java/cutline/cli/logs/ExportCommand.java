@@ -65,6 +65,7 @@ public final class ExportCommand implements Callable<Integer> {
       } catch (ArithmeticException e) {
         throw new ConfigurationException(file + ": the sum of its amounts is too large", e);
       }
+      System.out.println("Open " + directory.resolve("index.html") + " in a browser.");
       return ExitCode.OK;
     }
     String text = ShiVizLog.of(log);

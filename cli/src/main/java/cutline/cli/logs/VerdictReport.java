@@ -1,6 +1,7 @@
 package cutline.cli.logs;
 
 import cutline.bank.config.ConfigurationException;
+import cutline.bank.domain.BankSnapshot;
 import cutline.cli.command.CommandException;
 import cutline.cli.command.ExitCode;
 import cutline.cli.web.WebOptions;
@@ -89,7 +90,9 @@ final class VerdictReport {
       case CONSISTENT -> sum(verdict, header) + "✓ consistent";
       case INCONSISTENT -> sum(verdict, header) + "✗ inconsistent";
       case INCOMPLETE, ABORTED, UNPROVEN ->
-          "%s: %s. No total.".formatted(verdict.status(), verdict.reason());
+          String.valueOf(verdict.reason()).startsWith(BankSnapshot.CANCELED)
+              ? verdict.reason() + ". No total."
+              : "%s: %s. No total.".formatted(verdict.status(), verdict.reason());
     };
   }
 

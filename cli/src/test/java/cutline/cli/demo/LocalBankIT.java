@@ -158,7 +158,7 @@ class LocalBankIT implements BankCommands.Listener {
   }
 
   @Test
-  void aBranchThatRestartsInAPausedBankPaysNobody() throws Exception {
+  void aRestartedBranchPaysOnlyIfTheBankIsNotPaused() throws Exception {
     BankDefinition definition = BankDefinition.ofBranches(2_000, LocalBank.members(2), BUSY);
     try (LocalBank bank = new LocalBank(definition, Program.command(), List.of(), _ -> {}, false);
         Supervisor supervisor = new Supervisor(bank, SocketBank.TIMEOUT, this)) {
@@ -170,6 +170,18 @@ class LocalBankIT implements BankCommands.Listener {
         assertThat(sentByB(connection)).isZero();
         type(supervisor.commands(), "p");
         await().atMost(SocketBank.TIMEOUT).pollInSameThread().until(() -> sentByB(connection) > 0);
+      }
+      type(supervisor.commands(), "p");
+      type(supervisor.commands(), "k B");
+      bank.start("B", true); // A restart that has timed out leaves this state.
+      type(supervisor.commands(), "p");
+      type(supervisor.commands(), "r B");
+      try (BankConnection connection = bank.connect(SocketBank.TIMEOUT)) {
+        long sent = sentByB(connection);
+        await()
+            .atMost(SocketBank.TIMEOUT)
+            .pollInSameThread()
+            .until(() -> sentByB(connection) > sent);
       }
     }
   }
@@ -201,7 +213,7 @@ class LocalBankIT implements BankCommands.Listener {
           new BankCommands(definition.address(), killing, null, Duration.ofDays(1), this)) {
         type(commands, "s");
         await().atMost(SocketBank.TIMEOUT).until(() -> !overdue.isEmpty());
-        assertThat(overdue).containsExactly(new SnapshotRequest("A", null, false));
+        assertThat(overdue).containsExactly(new SnapshotRequest("A", null));
         assertThat(notices).containsExactly("The snapshot is waiting for A (killed)");
         type(commands, "c");
         await().atMost(SocketBank.TIMEOUT).until(() -> overdue.isEmpty());

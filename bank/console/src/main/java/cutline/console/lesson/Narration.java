@@ -65,9 +65,11 @@ public final class Narration {
 
   private static String question(LoggedMessage message, Change change) {
     Long amount = message.amount();
-    return "What if the %s from %s to %s had %s?"
+    return "What if %s from %s to %s had %s?"
         .formatted(
-            amount == null ? "marker" : dollars(amount),
+            amount == null
+                ? "snapshot %s's marker".formatted(message.snapshot())
+                : "the " + dollars(amount),
             message.channel().from(),
             message.channel().to(),
             change instanceof Change.Delay(int ticks)

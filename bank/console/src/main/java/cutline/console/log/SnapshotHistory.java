@@ -21,6 +21,9 @@ final class SnapshotHistory {
   /** How many overlapping snapshots a saved log may leave out, so as not to end inside one. */
   private static final int MAX_UNSAVED = 8;
 
+  /** A snapshot that has been running for this many microseconds counts as stuck. */
+  private static final long STUCK_AFTER = 10_000_000;
+
   private final int limit;
   private final LogShape shape;
   private final @Nullable Instant logStart;
@@ -33,6 +36,12 @@ final class SnapshotHistory {
   /** The results that have overtaken all events of their snapshots, by id. */
   private final LinkedHashMap<String, BankSnapshot> early = new LinkedHashMap<>();
 
+  /** The latest failed result that isn't in the log, until the next snapshot starts. */
+  private @Nullable BankSnapshot failure;
+
+  /** The time of the newest event, in microseconds since the log's start. */
+  private long now;
+
   SnapshotHistory(LogShape shape, @Nullable Instant logStart, int limit) {
     this.limit = limit;
     this.shape = shape;
@@ -43,9 +52,13 @@ final class SnapshotHistory {
    * Adds an event. Returns the snapshot that the event decides, or {@code null} if there is none.
    */
   @Nullable SnapshotTrack apply(Event event) {
+    now = event.at();
     switch (event.details()) {
       case EventDetails.Kill _ -> down.add(event.process());
-      case EventDetails.Restart _ -> down.remove(event.process());
+      case EventDetails.Restart _ -> {
+        down.remove(event.process());
+        tracks.values().forEach(track -> track.apply(event));
+      }
       case EventDetails.Restore _ -> tracks.values().forEach(track -> track.apply(event));
       case EventDetails.Gap _ -> {
         gaps.put(event.process(), event);
@@ -78,9 +91,13 @@ final class SnapshotHistory {
   private void begin(String snapshot, Event event) {
     if (!tracks.containsKey(snapshot)) {
       var track = new SnapshotTrack(shape, logStart, snapshot, event.process(), event.seq(), down);
-      track.decision = early.remove(snapshot);
       gaps.values().forEach(track::apply);
       tracks.put(snapshot, track);
+      failure = null;
+      BankSnapshot decision = early.remove(snapshot);
+      if (decision != null) {
+        track.decide(decision);
+      }
     }
     if (tracks.size() > limit) {
       tracks.pollFirstEntry();
@@ -93,13 +110,18 @@ final class SnapshotHistory {
     SnapshotTrack track = tracks.get(id);
     if (track == null) {
       early.put(id, decision);
-    } else if (track.decision == null) {
+      failure = decision.snapshot().isComplete() ? null : decision;
+    } else {
       track.decide(decision);
     }
     if (early.size() > MAX_EARLY) {
       early.pollFirstEntry();
     }
     return track;
+  }
+
+  @Nullable BankSnapshot failure() {
+    return failure;
   }
 
   /**
@@ -117,17 +139,22 @@ final class SnapshotHistory {
 
   /**
    * Returns the last event that is outside the newest snapshots, or {@code last} if they overlap
-   * too much to have one.
+   * too much to have one. A snapshot that is stuck or {@code overdue} doesn't count, because it may
+   * never end, and everything after its start would be left out.
    */
-  long beforeRunning(long last) {
+  long beforeRunning(long last, List<String> overdue) {
     long end = last;
-    for (SnapshotTrack track : last(MAX_UNSAVED + 1).reversed()) {
-      if (!track.isRunning() && track.last() <= end) {
-        return end;
+    int unsaved = 0;
+    for (SnapshotTrack track : tracks.sequencedValues().reversed()) {
+      boolean isStuck = overdue.contains(track.id()) || now - track.firstRecord() >= STUCK_AFTER;
+      if (track.isRunning() ? !isStuck : track.isWhole() && track.last() > end) {
+        end = track.first() - 1;
       }
-      end = track.first() - 1;
     }
-    return tracks.size() > MAX_UNSAVED ? last : end;
+    for (SnapshotTrack track : tracks.values()) {
+      unsaved += track.first() > end ? 1 : 0;
+    }
+    return unsaved > MAX_UNSAVED ? last : end;
   }
 
   @Nullable SnapshotTrack get(String id) {

@@ -7,4 +7,4 @@ import org.jspecify.annotations.Nullable;
  * A user's request for a snapshot that has no result yet. {@code id} is {@code null} until the
  * initiator has answered.
  */
-public record SnapshotRequest(String initiator, @Nullable SnapshotId id, boolean isCanceled) {}
+public record SnapshotRequest(String initiator, @Nullable SnapshotId id) {}

@@ -104,14 +104,13 @@ public final class SnapshotTrack {
   private final Set<String> down;
 
   /** The result that the initiator reported, if any. It can arrive before the events. */
-  @Nullable BankSnapshot decision;
-
-  /** Whether a user has canceled the snapshot. The bank's result says so only seconds later. */
-  boolean isCanceled;
+  private @Nullable BankSnapshot decision;
 
   /**
-   * Whether the snapshot has ended without a total. A branch that restarts may still record for it,
-   * which must not change what the user has seen.
+   * Whether the log has reached the point at which the snapshot failed: its first abort or, if only
+   * the bank's result says that it failed, the next restart. A branch may still record for it after
+   * that, which must not change what the user has seen. The result alone doesn't end the snapshot,
+   * because it can overtake events that are part of it.
    */
   private boolean isGivenUp;
 
@@ -139,9 +138,14 @@ public final class SnapshotTrack {
   }
 
   void decide(BankSnapshot result) {
-    decision = result;
-    isGivenUp |= !isComplete();
-    settleDuration();
+    if (decision == null) {
+      decision = result;
+      settleDuration();
+    }
+  }
+
+  private boolean hasFailedResult() {
+    return decision != null && !isComplete();
   }
 
   private void settleDuration() {
@@ -180,12 +184,14 @@ public final class SnapshotTrack {
         part.completeSeq = seq;
       }
       case EventDetails.Abort(String _, String reason) -> {
-        part.aborted = requireNonNullElse(part.aborted, event.at());
+        part.aborted = event.at();
         part.endSeq = Math.min(part.endSeq, seq);
-        isGivenUp = process.equals(initiator);
-        if (abort == null) {
-          abort = reason == null ? process + " abandoned the snapshot" : reason;
-        }
+        isGivenUp = true;
+        abort = reason == null ? process + " abandoned the snapshot" : reason;
+      }
+      case EventDetails.Restart _ -> {
+        isGivenUp = hasFailedResult();
+        return;
       }
       case EventDetails.Restore _ -> {
         part.endSeq = Math.min(part.endSeq, seq);
@@ -204,7 +210,7 @@ public final class SnapshotTrack {
   /** Returns whether the snapshot's last events are still to come, with no branch down. */
   boolean isRunning() {
     return isOpen()
-        && !isGivenUp
+        && !hasFailedResult()
         && parts.values().stream()
             .allMatch(part -> part.endSeq == Long.MAX_VALUE && !down.contains(part.process));
   }
@@ -315,7 +321,7 @@ public final class SnapshotTrack {
     if (decision != null) {
       return decision.snapshot().reason();
     }
-    return isWhole() || abort == null ? null : isCanceled ? BankSnapshot.CANCELED : abort;
+    return isWhole() ? null : abort;
   }
 
   /** Returns whether the snapshot has finished, but the log lacks some of its events. */

@@ -51,6 +51,18 @@ public final class WatchedLog {
 
   public record Signals(List<Signal> signals, long last) {}
 
+  /**
+   * What the log's snapshots don't tell. Without it, the previous snapshot would look like the
+   * answer to a request.
+   *
+   * @param awaited the initiators of the overdue requests whose snapshots aren't in the log
+   * @param failure the latest request, if it has failed and no snapshot has started since
+   */
+  public record Requests(List<String> awaited, @Nullable Failure failure) {}
+
+  /** A snapshot that has failed before any of its events reached the log. */
+  public record Failure(String status, @Nullable String reason) {}
+
   private final LogInfo info;
   private final LogShape shape;
   private final EventHistory history;
@@ -131,8 +143,7 @@ public final class WatchedLog {
     SnapshotTrack track = snapshots.decided(decision);
     if (track != null) {
       signal(new Signal("snapshot", track));
-    } else if (!decision.snapshot().isComplete()) {
-      // The page has nothing else to show, so the previous snapshot would look like the answer.
+    } else if (decision.snapshot().id() == null && !decision.snapshot().isComplete()) {
       notice(new Notice("No snapshot: " + decision.snapshot().reason(), null, false, Map.of()));
     }
   }
@@ -140,21 +151,19 @@ public final class WatchedLog {
   /** Replaces the requests whose users are still waiting for a snapshot. */
   public synchronized void overdue(List<SnapshotRequest> requests) {
     overdue = requests;
-    for (SnapshotRequest request : requests) {
-      SnapshotTrack track = snapshots.get(String.valueOf(request.id()));
-      if (track != null) {
-        track.isCanceled |= request.isCanceled();
-      }
-    }
   }
 
-  /** Returns the initiators of the overdue requests whose snapshots aren't in the log. */
-  public synchronized List<String> awaitedInitiators() {
-    return overdue.stream()
-        .filter(request -> snapshots.get(String.valueOf(request.id())) == null)
-        .map(SnapshotRequest::initiator)
-        .distinct()
-        .toList();
+  public synchronized Requests requests() {
+    BankSnapshot failed = snapshots.failure();
+    return new Requests(
+        overdue.stream()
+            .filter(request -> snapshots.get(String.valueOf(request.id())) == null)
+            .map(SnapshotRequest::initiator)
+            .distinct()
+            .toList(),
+        failed == null
+            ? null
+            : new Failure(failed.snapshot().status().name(), failed.snapshot().reason()));
   }
 
   /**
@@ -162,7 +171,8 @@ public final class WatchedLog {
    * would look incomplete in the file, so the file ends before it.
    */
   public synchronized long lastToSave() {
-    return info.mode() == LogInfo.Mode.LIVE ? snapshots.beforeRunning(last()) : last();
+    List<String> ids = overdue.stream().map(request -> String.valueOf(request.id())).toList();
+    return info.mode() == LogInfo.Mode.LIVE ? snapshots.beforeRunning(last(), ids) : last();
   }
 
   public synchronized void notice(Notice notice) {

@@ -48,7 +48,7 @@ final class LogApi {
     routes.get("/api/state", this::state);
     routes.get("/api/log", this::events);
     routes.get("/api/snapshots", this::snapshots);
-    routes.get("/api/awaited", request -> request.json(logs.of(request).awaitedInitiators()));
+    routes.get("/api/requests", request -> request.json(logs.of(request).requests()));
     routes.get("/api/diagram", this::diagram);
     routes.get("/api/export", this::export);
   }

@@ -24,6 +24,8 @@ const EFFECTS = {
   restore: ({ type }) => type === "restore",
 };
 
+const NO_REQUESTS = { awaited: [], failure: null };
+
 export class App extends EventTarget {
   /** @type {Player} */
   player = new Player("main");
@@ -33,8 +35,8 @@ export class App extends EventTarget {
   runs = new Map();
   /** @type {Snapshot[]} the log's latest snapshots, newest last */
   snapshots = [];
-  /** @type {string[]} the branches that were asked for a snapshot, but haven't started it */
-  awaited = [];
+  /** @type {import("./types.js").Requests} */
+  requests = NO_REQUESTS;
   /** Whether the user has straightened the cut. */
   straight = false;
   /** @type {string|null} the id of the snapshot that the user chose; null to show the newest */
@@ -82,7 +84,7 @@ export class App extends EventTarget {
     this.cleared = undefined;
     this.naive = null;
     this.snapshots = [];
-    this.awaited = [];
+    this.requests = NO_REQUESTS;
     this.straight = false;
     this.dispatchEvent(new CustomEvent("player"));
   }
@@ -109,10 +111,10 @@ export class App extends EventTarget {
   /** @returns {Promise<boolean>} whether it succeeded */
   async refreshSnapshots() {
     const { player } = this;
-    /** @type {[Snapshot[]|null, string[]]} */
-    const [snapshots, awaited] = await Promise.all([
+    /** @type {[Snapshot[]|null, import("./types.js").Requests]} */
+    const [snapshots, requests] = await Promise.all([
       get("/api/snapshots", { log: player.log, limit: MAX_SNAPSHOTS }).catch(() => null),
-      player.mode === "live" ? get("/api/awaited", { log: player.log }).catch(() => []) : [],
+      player.mode === "live" ? get("/api/requests", { log: player.log }).catch(() => this.requests) : NO_REQUESTS,
     ]);
     const shown = this.pinned ?? player.state?.newest?.id;
     if (shown && snapshots?.length === MAX_SNAPSHOTS && !snapshots.some(({ id }) => id === shown)) {
@@ -124,10 +126,15 @@ export class App extends EventTarget {
       const news = (/** @type {Snapshot[]} */ all) =>
         all.map((one) => [one.id, one.status, one.last, one.durationMicros, one.reason, one.waitingFor]).join();
       const isNew =
-        snapshots.length === 0 || news(snapshots) !== news(this.snapshots) || `${awaited}` !== `${this.awaited}`;
-      this.awaited = awaited;
+        snapshots.length === 0 ||
+        news(snapshots) !== news(this.snapshots) ||
+        JSON.stringify(requests) !== JSON.stringify(this.requests);
+      this.requests = requests;
       this.snapshots = snapshots;
-      this.pinned = snapshots.some(({ id }) => id === this.pinned) ? this.pinned : null;
+      if (this.pinned === shown && !snapshots.some(({ id }) => id === shown)) {
+        this.notify(`The log has no snapshot ${shown}, so the newest is shown.`, "bad");
+        this.pinned = null;
+      }
       if (isNew) {
         this.dispatchEvent(new CustomEvent("snapshots"));
       }
@@ -164,16 +171,19 @@ export class App extends EventTarget {
     return result ? Recording.of(result, logged?.step) : logged;
   }
 
-  /** Whether the user waits for a snapshot that hasn't started, so that an older one would look like the answer. */
-  get isWaiting() {
-    return this.awaited.length > 0 && this.pinned === null && (this.player.following || this.player.slow);
+  /** Whether the latest request has no snapshot in the log, so that an older one would look like the answer. */
+  get isUnanswered() {
+    const { awaited, failure } = this.requests;
+    return (
+      (awaited.length > 0 || failure !== null) && this.pinned === null && (this.player.following || this.player.slow)
+    );
   }
 
-  /** The recording, unless the user has cleared it or waits for another, or the bank has been restored since. */
+  /** The recording, unless the user has cleared it or has asked for another, or the bank has been restored since. */
   get pictured() {
     const { recording, cleared, player } = this;
     return recording &&
-      !this.isWaiting &&
+      !this.isUnanswered &&
       recording.id !== cleared &&
       recording.first > Number(player.state?.restoredAt)
       ? recording

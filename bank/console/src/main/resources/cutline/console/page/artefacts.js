@@ -132,7 +132,10 @@ export function linkTo(app) {
     info?.mode === "simulation"
       ? { lesson: info.lesson, scenario: info.scenario, seed: info.seed, ...Object.fromEntries(changes) }
       : { log: player.log === "main" ? null : player.log };
-  const view = { t, snapshot: app.pinned, straight: app.straight ? 1 : null };
+  // The newest snapshot will be another one when the link is opened, so a link to the present names the one shown.
+  const shown = { "#space-time": app.snapshot, "#snapshots": app.newest, "#compare": app.snapshot }[location.hash];
+  const snapshot = app.pinned ?? (player.following ? shown?.id : null) ?? null;
+  const view = { t, snapshot, straight: app.straight ? 1 : null };
   return new URL(address(location.pathname, { ...query, ...view }) + location.hash, location.href).href;
 }
 

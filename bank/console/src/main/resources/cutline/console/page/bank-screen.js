@@ -9,7 +9,7 @@ import { listed } from "./format.js";
 import { bankLegend } from "./legend.js";
 import { receipt } from "./receipt.js";
 import { snapshotButton } from "./snapshot-button.js";
-import { details } from "./verdict.js";
+import { cause, details, whyNoTotal } from "./verdict.js";
 
 /**
  * @typedef {import("./app.js").App} App
@@ -90,7 +90,11 @@ class BankScreen extends HTMLElement {
   #showSnapshot(state) {
     const app = /** @type {App} */ (this.#app);
     const { pictured, result } = app;
-    if (!state.newest) {
+    const { awaited, failure } = app.requests;
+    if (app.isUnanswered && failure && awaited.length === 0) {
+      const title = `No snapshot: ${whyNoTotal(failure)}`;
+      this.#showResult(`${title} ${failure.reason}`, h("h2", {}, title), h("p", {}, cause(failure.reason)));
+    } else if (!state.newest) {
       const begin = async () => {
         const [first] = await get("/api/lessons");
         location.hash = "learn";
@@ -145,7 +149,8 @@ class BankScreen extends HTMLElement {
     this.#showSnapshot(state);
     // This is about the bank as it is now, even if the picture shows its past.
     const { id, waitingFor = [] } = app.snapshots.at(-1) ?? {};
-    const [name, awaited] = app.awaited.length > 0 ? ["The snapshot", app.awaited] : [`Snapshot ${id}`, waitingFor];
+    const [name, awaited] =
+      app.requests.awaited.length > 0 ? ["The snapshot", app.requests.awaited] : [`Snapshot ${id}`, waitingFor];
     this.#waiting.hidden = app.player.mode !== "live" || awaited.length === 0;
     this.#cancel.hidden = !app.may("cancel");
     setText(this.#wait, `${name} is waiting for ${listed(awaited)}.`);

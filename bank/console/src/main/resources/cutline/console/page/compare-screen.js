@@ -111,7 +111,7 @@ class CompareScreen extends HTMLElement {
     setText(
       this.#right.story,
       naive?.errors
-        ? `Asking each branch during this snapshot would have missed ${dollars(naive.errors.missed)} in flight, and counted ${dollars(naive.errors.twice)} twice`
+        ? `Asking each branch during this snapshot would have ${mistakes(naive.errors)}`
         : "The log doesn't account for every transfer.",
     );
   }
@@ -187,6 +187,12 @@ class CompareScreen extends HTMLElement {
     setText(this.#right.sum, dollars(read.reduce((sum, one) => sum + one.balance, 0)));
     judge(this.#right, read.length === asked.length ? naiveVerdict(snapshot.naive?.difference ?? null) : null);
   }
+}
+
+/** @param {{missed: number, twice: number}} errors */
+function mistakes({ missed, twice }) {
+  const all = [missed && `missed ${dollars(missed)} in flight`, twice && `counted ${dollars(twice)} twice`];
+  return all.filter(Boolean).join(", and ") || "counted every transfer once";
 }
 
 /** @param {Panel} panel @param {ReturnType<typeof verdict>|null} found null while still counting */

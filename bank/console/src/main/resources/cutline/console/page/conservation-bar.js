@@ -2,7 +2,7 @@
 
 import { h, setText } from "./dom.js";
 import { dollars, listed, miss } from "./format.js";
-import { verdict } from "./verdict.js";
+import { verdict, whyNoTotal } from "./verdict.js";
 
 /** @typedef {{box: HTMLElement, name: HTMLElement, sum: HTMLElement, verdict: HTMLElement}} Figure */
 
@@ -39,7 +39,7 @@ export class ConservationBar extends HTMLElement {
   }
 
   /** @param {import("./app.js").App} app */
-  show({ player, recording: chosen, result, naive, awaited, isWaiting }) {
+  show({ player, recording: chosen, result, naive, requests: { awaited, failure }, isUnanswered }) {
     const state = /** @type {import("./cut-state.js").CutState} */ (player.state);
     const { total, expected, uncertain, balanceTotal: held, inFlightTotal: moving } = state;
     setText(this.#balances.sum, dollars(held));
@@ -56,10 +56,15 @@ export class ConservationBar extends HTMLElement {
     this.#moving.style.flexGrow = String(moving / all);
     this.#missing.style.flexGrow = String(Math.max(0, (expected ?? 0) - (total ?? Infinity)) / all);
     const recording = state.newest?.running ? state.newest : chosen;
-    this.#snapshot.box.hidden = !recording && !isWaiting;
-    setText(this.#snapshot.name, isWaiting ? "snapshot" : `snapshot ${recording?.id}`);
-    if (isWaiting) {
-      judge(this.#snapshot, null, null, `waiting for ${listed(awaited)}`);
+    this.#snapshot.box.hidden = !recording && !isUnanswered;
+    setText(this.#snapshot.name, isUnanswered ? "snapshot" : `snapshot ${recording?.id}`);
+    if (isUnanswered) {
+      judge(
+        this.#snapshot,
+        null,
+        null,
+        failure && awaited.length === 0 ? whyNoTotal(failure) : `waiting for ${listed(awaited)}`,
+      );
     } else if (result && !recording?.running) {
       const { sign, tone, words } = verdict(result);
       judge(this.#snapshot, result.total, null, tone ? `${sign} ${words}` : words, tone);
@@ -72,7 +77,8 @@ export class ConservationBar extends HTMLElement {
       judge(
         this.#naive,
         Object.values(naive).reduce((sum, one) => sum + one, 0),
-        expected,
+        // A dropped transfer changes the total, and the sum is only right if it matches what the bank has now.
+        player.lost.length > 0 ? total : expected,
         absent ? `without ${absent}` : null,
       );
     }

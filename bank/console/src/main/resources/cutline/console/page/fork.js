@@ -18,13 +18,13 @@ export function mayFork({ logs, player: { log } }) {
  * Offers to drop or delay a message.
  *
  * @param {App} app
- * @param {{from: string, to: string, message: string, amount: number|null}} target the message; `amount` is null for a marker
+ * @param {{from: string, to: string, message: string, amount: number|null, snapshot: string|null}} target the message; `amount` is null for a marker
  */
-export function offerChange(app, { from, to, message, amount }) {
+export function offerChange(app, { from, to, message, amount, snapshot }) {
   if (!mayFork(app)) {
     return;
   }
-  const name = `${amount === null ? "the marker" : `the ${dollars(amount)}`} from ${from} to ${to}`;
+  const name = `${amount === null ? `snapshot ${snapshot}'s marker` : `the ${dollars(amount)}`} from ${from} to ${to}`;
   const texts = CHANGES.map(({ ticks }) => (ticks ? `had taken ${ticks} ticks longer` : "had been lost"));
   choose(`What if ${name} …`, texts, (text) => fork(app, { changes: [{ message, ...CHANGES[texts.indexOf(text)] }] }));
 }

@@ -58,6 +58,8 @@ class LearnScreen extends HTMLElement {
   #steps = [];
   /** @type {Map<Caption, number>} */
   #answers = new Map();
+  /** @type {import("./player.js").Player|undefined} the answers belong to it, and last while other screens show it */
+  #player;
   /** The step whose captions are shown, or -1 if no captions are shown. */
   #shownStep = -1;
   /** @type {import("./types.js").Diagram|null} */
@@ -103,6 +105,10 @@ class LearnScreen extends HTMLElement {
     const { player } = app;
     this.#id = app.lesson;
     this.#run = app.runs.get(player.log);
+    if (player !== this.#player) {
+      this.#player = player;
+      this.#answers.clear();
+    }
     this.#overview.hidden = this.#id !== null;
     this.#lesson.hidden = this.#id === null || !this.#run;
     if (this.#id !== null && !this.#run) {
@@ -169,7 +175,6 @@ class LearnScreen extends HTMLElement {
   #begin(run) {
     const app = /** @type {App} */ (this.#app);
     this.#steps = steps(run);
-    this.#answers.clear();
     this.#shownStep = -1;
     this.#drawn = null;
     setText(this.#title, run.title);
@@ -319,7 +324,7 @@ class LearnScreen extends HTMLElement {
       this.#offerWhatIf();
     }
     if (this.#drawn) {
-      this.#straighten(app.straight && last && this.#isWhole);
+      this.#straighten(app.straight && last && this.#diagram.isWhole);
     }
     if (last && !this.#run?.changed && this.#run?.captions.every((one) => !one.ask || this.#answers.has(one))) {
       localStorage.setItem(DONE, [...new Set([...finished(), this.#id])].join(" "));
@@ -333,7 +338,8 @@ class LearnScreen extends HTMLElement {
     const time = (/** @type {number} */ seq) => events[Math.min(seq, events.length) - 1]?.at ?? 0;
     this.#strip.show({
       processes: this.#app?.player.state?.processes ?? [],
-      events: events.filter(({ message }) => !this.#run?.lost?.includes(String(message))),
+      events,
+      dropped: this.#run?.lost,
       begin: -500,
       end: time(Infinity) + 500,
       readings: asked.map(({ read, after, balance }) => ({
@@ -352,7 +358,7 @@ class LearnScreen extends HTMLElement {
       h("button", { type: "button", onclick: act }, text);
     const hasCut = Boolean(this.#drawn?.cuts.length);
     this.#whatIf.replaceChildren(
-      ...(this.#isWhole ? [this.#straight] : []),
+      ...(this.#drawn && this.#diagram.isWhole ? [this.#straight] : []),
       ...(hasCut ? [button("Other delays", () => fork(app, { lesson: this.#id, seed }))] : []),
       ...(this.#run?.changed ? [button("Original run", () => this.#start(String(this.#id)))] : []),
       hasCut && mayFork(app) ? h("p", {}, "What if a message was lost or late? Click it.") : "",
@@ -383,23 +389,10 @@ class LearnScreen extends HTMLElement {
     return get("/api/diagram", { log: this.#run?.log, straight });
   }
 
-  /** Whether every branch has recorded for the highlighted snapshot. Only then is there a cut to straighten. */
-  get #isWhole() {
-    const records = this.#drawn?.cuts.find(({ snapshot }) => snapshot === this.#cut)?.records ?? {};
-    return Object.keys(records).length === this.#app?.player.state?.processes.length;
-  }
-
   /** @param {boolean} straight */
-  async #straighten(straight) {
-    const app = /** @type {App} */ (this.#app);
-    const drawn = this.#drawn;
-    app.straight = straight;
-    if (straight !== this.#diagram.classList.contains("straight")) {
-      const diagram = straight ? await this.#fetch(String(this.#cut)) : drawn;
-      if (diagram && app.straight === straight && this.#drawn === drawn) {
-        this.#diagram.slide(diagram);
-      }
-    }
+  #straighten(straight) {
+    /** @type {App} */ (this.#app).straight = straight;
+    this.#diagram.straighten(straight, (snapshot) => this.#fetch(snapshot));
   }
 }
 

@@ -16,7 +16,7 @@ const BANK = [
 /** Under a veil, later events are hidden, and a transfer doesn't show yet whether it crosses the cut. */
 const HIDDEN = ".veil .ahead";
 const UNJUDGED = ".veil .unjudged";
-const UNDERWAY = ".open, .veil .underway";
+const UNDERWAY = ".open, .message.dropped, .veil .underway";
 
 /** The symbols of the diagrams: each one's style, its meaning, and a selector for the elements that show it. */
 const DIAGRAMS = [

@@ -47,7 +47,9 @@ export function caughtRows(caught) {
 /** Amounts that don't fit share the last row, so that the visible rows always add up. @param {[string, number|null][]} all */
 function rows(all) {
   const rest = all.length > MAX_ROWS ? all.splice(MAX_ROWS - 1) : [];
-  const last = rest.length > 0 ? [row(`${rest.length} more`, sum(rest.map(([, amount]) => amount ?? 0)))] : [];
+  const recorded = rest.flatMap(([, amount]) => amount ?? []);
+  const count = [0, rest.length].includes(recorded.length) ? rest.length : `${recorded.length} of ${rest.length}`;
+  const last = rest.length > 0 ? [row(`${count} more`, recorded.length > 0 ? sum(recorded) : null)] : [];
   return [...all.map(([name, amount]) => row(name, amount)), ...last];
 }
 

@@ -27,6 +27,7 @@ import { describe } from "./legend.js";
  * @property {number} begin
  * @property {number} end
  * @property {Reading[]} readings
+ * @property {string[]} [dropped] the ids of the messages that the user has dropped
  * @property {import("./types.js").Snapshot} [snapshot] the snapshot that the readings belong to, if any
  */
 
@@ -36,6 +37,8 @@ const NAMES = 50;
 const LEFT = NAMES + BEYOND;
 const RIGHT = BEYOND;
 const TOP = 4;
+/** Length of the line of a dropped message, in pixels. */
+const STUB = 80;
 /** How far right of the cursor the veil starts, in pixels, as in style.css. */
 const VEIL_MARGIN = 10;
 /** If more messages than this are highlighted, their amounts are left out, because they would be unreadable. */
@@ -84,6 +87,9 @@ export class RunStrip extends HTMLElement {
     const readings = new Map(stretch.readings.map((one) => [one.process, one]));
     this.#messages = messages(stretch.events).map((message) => {
       const { sent, received, from, to } = message;
+      if (stretch.dropped?.includes(String(sent?.message))) {
+        return { ...message, kind: "dropped" };
+      }
       const wasSent = sent === null || (readings.get(from)?.before(sent) ?? false);
       const wasReceived = received !== null && (readings.get(to)?.before(received) ?? false);
       const caught = received?.recorded?.includes(String(stretch.snapshot?.id)) ?? false;
@@ -149,13 +155,16 @@ export class RunStrip extends HTMLElement {
       if (kind === "plain" && (receivedAt < stretch.begin || sentAt > stretch.end)) {
         continue;
       }
-      const [early, late] = [sentAt < stretch.begin, receivedAt > stretch.end];
+      const [early, late] = [sentAt < stretch.begin, kind !== "dropped" && receivedAt > stretch.end];
       const ends = {
         x1: early ? NAMES + 8 : this.#x(sentAt),
         y1: y(from),
         x2: late ? width - 8 : this.#x(receivedAt),
         y2: y(to),
       };
+      if (kind === "dropped") {
+        Object.assign(ends, { x2: Math.min(ends.x1 + STUB, width - RIGHT), y2: (ends.y1 + ends.y2) / 2 });
+      }
       this.#svg.append(
         s(
           "line",
@@ -170,7 +179,11 @@ export class RunStrip extends HTMLElement {
       );
       if (kind !== "plain") {
         tags.push({
-          tag: s("text", { class: `tag ${kind}` }, `${kind === "twice" ? "2 × " : ""}${dollars(amount)}`),
+          tag: s(
+            "text",
+            { class: `tag ${kind}` },
+            `${kind === "twice" ? "2 × " : ""}${dollars(amount)}${kind === "dropped" ? " lost" : ""}`,
+          ),
           ends,
         });
       }

@@ -86,7 +86,7 @@ class SnapshotsScreen extends HTMLElement {
       bar.style.height = `${8 + (40 * (one.durationMicros ?? longest)) / longest}px`;
       return {
         tone,
-        words: `${words}, ${duration(one.durationMicros)}`,
+        words: one.status === "UNDECIDED" ? words : `${words}, ${duration(one.durationMicros)}`,
         picture: [bar, h("span", { class: "sign" }, sign)],
       };
     });

@@ -33,6 +33,8 @@ class SpaceTimeScreen extends HTMLElement {
   #shown = "";
   /** @type {[number, number]} */
   #range = [1, 0];
+  /** @type {Snapshot|undefined} the snapshot whose cut is drawn */
+  #drawn;
 
   connectedCallback() {
     this.replaceChildren(
@@ -68,7 +70,7 @@ class SpaceTimeScreen extends HTMLElement {
     this.#straight.addEventListener("click", () => {
       if (this.#app) {
         this.#app.straight = !this.#app.straight;
-        this.#load(true);
+        this.#straighten();
       }
     });
   }
@@ -95,51 +97,59 @@ class SpaceTimeScreen extends HTMLElement {
   }
 
   /** Called when the snapshots have changed or a different snapshot has been chosen. */
-  render() {
-    this.#load(false);
-  }
-
-  /** @param {boolean} slides whether to move the events shown to new positions if the cut is still the same */
-  async #load(slides) {
+  async render() {
     const app = /** @type {App} */ (this.#app);
     const { player, snapshot } = app;
     this.#offer(
       app.snapshots.map((one) => String(one.id)),
       snapshot,
     );
-    this.#straight.setAttribute("aria-pressed", String(app.straight && isWhole(snapshot)));
     const name = `${player.log} ${snapshot?.id} ${snapshot?.status} ${snapshot?.last}`;
-    const stays = snapshot !== undefined && name === this.#shown;
-    if (stays && !slides) {
+    const isNew = name !== this.#shown;
+    if (snapshot && !isNew) {
       return;
     }
-    const isNew = name !== this.#shown;
     this.#shown = name;
     try {
       const { log } = player;
-      const straight = stays && app.straight && isWhole(snapshot) ? snapshot?.id : null;
-      const diagram = await get("/api/diagram", { log, around: snapshot?.id, straight });
+      const diagram = await get("/api/diagram", { log, around: snapshot?.id });
       if (name !== this.#shown) {
         return;
       }
-      if (stays) {
-        this.#diagram.slide(diagram);
-      } else {
-        this.#range = [diagram.from, diagram.to];
-        this.#diagram.continues = diagram.to < player.last;
-        this.#diagram.show(player.state?.processes ?? [], diagram, snapshot?.id ?? null, app.runs.get(log)?.violations);
-        if (isNew) {
-          this.#diagram.center();
-        }
-        if (app.straight) {
-          this.#load(true);
-        }
+      this.#drawn = snapshot;
+      this.#range = [diagram.from, diagram.to];
+      this.#diagram.continues = diagram.to < player.last;
+      this.#diagram.show(player.state?.processes ?? [], diagram, snapshot?.id ?? null, app.runs.get(log)?.violations);
+      if (isNew) {
+        this.#diagram.center();
       }
       this.#judge(diagram, snapshot);
+      this.#straighten();
     } catch (error) {
-      this.#shown = "";
-      setText(this.#verdict, explain(error));
+      this.#fail(error);
     }
+  }
+
+  async #straighten() {
+    const { player, straight } = /** @type {App} */ (this.#app);
+    this.#straight.disabled = !this.#diagram.isWhole;
+    this.#straight.setAttribute("aria-pressed", String(straight && this.#diagram.isWhole));
+    try {
+      const fetch = (/** @type {string|null} */ id) =>
+        get("/api/diagram", { log: player.log, around: id, straight: id });
+      const diagram = await this.#diagram.straighten(straight, fetch);
+      if (diagram) {
+        this.#judge(diagram, this.#drawn);
+      }
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  /** @param {unknown} error */
+  #fail(error) {
+    this.#shown = "";
+    setText(this.#verdict, explain(error));
   }
 
   /** @param {string[]} ids @param {Snapshot|undefined} chosen */
@@ -149,7 +159,6 @@ class SpaceTimeScreen extends HTMLElement {
     }
     this.#choice.value = String(chosen?.id ?? "");
     this.#choice.disabled = ids.length === 0;
-    this.#straight.disabled = !isWhole(chosen);
   }
 
   /** @param {import("./types.js").Diagram} diagram @param {Snapshot|undefined} chosen */
@@ -176,14 +185,11 @@ class SpaceTimeScreen extends HTMLElement {
     this.#verdict.className = `verdict ${wrong ? "bad" : tone}`;
     setText(
       this.#verdict,
-      wrong ? `✗ ${wrong}` : [result, !isWhole(chosen) && details(chosen)].filter(Boolean).join(" · "),
+      wrong
+        ? `✗ ${wrong}`
+        : [result, (chosen.total === null || chosen.lacksEvents) && details(chosen)].filter(Boolean).join(" · "),
     );
   }
-}
-
-/** Whether the log has a snapshot's whole cut. @param {Snapshot|undefined} snapshot */
-function isWhole(snapshot) {
-  return snapshot?.status === "COMPLETE" && !snapshot.lacksEvents;
 }
 
 customElements.define("space-time-screen", SpaceTimeScreen);

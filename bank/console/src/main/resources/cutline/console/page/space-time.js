@@ -43,6 +43,9 @@ export class SpaceTime extends HTMLElement {
   );
   /** @type {Diagram|null} */
   #diagram = null;
+  /** @type {Diagram|null} the diagram as it is before its cut is straightened */
+  #plain = null;
+  #wantsStraight = false;
   /** @type {Map<string, number>} */
   #lanes = new Map();
   /** @type {Map<number, number>} current x position of each event */
@@ -112,7 +115,7 @@ export class SpaceTime extends HTMLElement {
    * @param {import("./types.js").Violation[]} [violations] violations that aren't part of a cut
    */
   show(processes, diagram, chosen, violations = []) {
-    this.#diagram = diagram;
+    this.#diagram = this.#plain = diagram;
     this.#chosen = chosen;
     this.#guilty = new Set(
       [...diagram.cuts.flatMap((cut) => cut.violations), ...violations].map((one) =>
@@ -125,11 +128,36 @@ export class SpaceTime extends HTMLElement {
     describe(this.#legend, this.#svg);
   }
 
-  /** Moves the events to new positions. @param {Diagram} diagram the same events, placed differently, maybe without markers */
-  slide(diagram) {
+  get #cut() {
+    return this.#diagram?.cuts.find((one) => one.snapshot === this.#chosen);
+  }
+
+  /** Whether every branch is part of the highlighted cut. Only then can it be straightened. */
+  get isWhole() {
+    return this.#cut !== undefined && Object.keys(this.#cut.records).length === this.#lanes.size;
+  }
+
+  /**
+   * Moves the events until the highlighted cut is straight, or moves them back.
+   *
+   * @param {boolean} wanted
+   * @param {(snapshot: string|null) => Promise<Diagram>} fetch returns the same events with a straight cut
+   * @returns {Promise<Diagram|null>} the diagram that the events move to; null if they stay where they are
+   */
+  async straighten(wanted, fetch) {
+    const plain = this.#plain;
+    const straight = (this.#wantsStraight = wanted && this.isWhole);
+    if (straight === this.classList.contains("straight")) {
+      return null;
+    }
+    const diagram = straight ? await fetch(this.#chosen) : plain;
+    if (plain !== this.#plain || straight !== this.#wantsStraight) {
+      return null;
+    }
     this.#diagram = diagram;
-    this.classList.toggle("straight", diagram.straight !== null);
+    this.classList.toggle("straight", straight);
     this.#place(!calm.matches);
+    return diagram;
   }
 
   /** Shows a position in the log by making later events faint. @param {number} seq the last event that has happened */
@@ -177,9 +205,12 @@ export class SpaceTime extends HTMLElement {
     }
   }
 
+  get #cutXs() {
+    return Object.values(this.#cut?.records ?? {}).map((seq) => this.#x.get(seq) ?? 0);
+  }
+
   center() {
-    const cut = this.#diagram?.cuts.find((one) => one.snapshot === this.#chosen);
-    const xs = Object.values(cut?.records ?? {}).map((seq) => this.#x.get(seq) ?? 0);
+    const xs = this.#cutXs;
     if (xs.length > 0) {
       this.#scroller.scrollLeft = (Math.min(...xs) + Math.max(...xs)) / 2 - this.#scroller.clientWidth / 2;
     }
@@ -214,7 +245,7 @@ export class SpaceTime extends HTMLElement {
     this.#x.clear();
     delete this.dataset.cursor;
     this.classList.remove("straight");
-    const cut = diagram.cuts.find((one) => one.snapshot === this.#chosen);
+    const cut = this.#cut;
     this.#svg.replaceChildren(
       s("title", {}, `Space-time diagram of events ${diagram.from} to ${diagram.to}`),
       this.#arrowhead,
@@ -254,13 +285,11 @@ export class SpaceTime extends HTMLElement {
     });
     for (const event of diagram.events) {
       const { seq, process } = event;
-      const mark = shape(event, event.snapshot === this.#chosen);
+      const isInCut = event.snapshot === this.#chosen && !unrecorded.includes(process);
+      const mark = shape(event, isInCut);
       mark.dataset.seq = String(seq);
       mark.append(s("title", {}, `${seq}: ${words(event)}`));
-      const tag =
-        event.type === "record" && event.snapshot === this.#chosen
-          ? s("text", { class: "state" }, dollars(event.balance))
-          : null;
+      const tag = event.type === "record" && isInCut ? s("text", { class: "state" }, dollars(event.balance)) : null;
       this.#marks.set(seq, { mark, tag, process });
       this.#svg.append(mark, ...(tag ? [tag] : []));
     }
@@ -281,7 +310,10 @@ export class SpaceTime extends HTMLElement {
    */
   #message(message, cut, index) {
     const money = message.amount !== null;
-    const caught = cut !== undefined && message.recorded.includes(cut.snapshot);
+    const reachesCut = cut !== undefined && Object.hasOwn(cut.records, message.to);
+    const caught = reachesCut && message.recorded.includes(cut.snapshot);
+    // Money in flight at the cut is caught only if its receiver is still recording, and hasn't given up.
+    const missed = reachesCut && !caught && message.received !== null && message.forward.includes(cut.snapshot);
     const backward = cut !== undefined && message.backward.includes(cut.snapshot);
     const guilty = this.#guilty.has(key(message.from, message.to, message.message));
     const recordFrom = cut?.records[message.from];
@@ -294,9 +326,11 @@ export class SpaceTime extends HTMLElement {
         ? "backward"
         : caught
           ? "forward"
-          : future
-            ? "future"
-            : "before";
+          : missed
+            ? "lost"
+            : future
+              ? "future"
+              : "before";
     const line = s("line", {
       class: `message ${kind}${guilty ? " guilty" : ""}`,
       "marker-end": `url(#${this.#arrowhead.id})`,
@@ -304,7 +338,13 @@ export class SpaceTime extends HTMLElement {
     const hit = s("line", { class: "hit" });
     hit.dataset.index = String(index);
     const about = money ? dollars(message.amount) : `marker for snapshot ${message.snapshot}`;
-    const crossing = backward ? ", sent after the cut but received before it" : caught ? ", caught in flight" : "";
+    const crossing = backward
+      ? ", sent after the cut but received before it"
+      : caught
+        ? ", caught in flight"
+        : missed
+          ? ", in flight at the cut, but not caught"
+          : "";
     hit.append(s("title", {}, `${message.from} → ${message.to}: ${about}${crossing}`));
     const tag = guilty
       ? s("text", { class: "tag wrong" }, `⚠ ${dollars(message.amount)} (${message.message})`)
@@ -410,7 +450,16 @@ export class SpaceTime extends HTMLElement {
     if (x2 !== undefined) {
       return { x1, y1, x2, y2 };
     }
-    return this.continues ? { x1, y1, x2: this.#width - BEYOND / 2, y2 } : { x1, y1, x2: x1 + STUB, y2: (y1 + y2) / 2 };
+    if (this.continues) {
+      return { x1, y1, x2: this.#width - BEYOND / 2, y2 };
+    }
+    // A message that hasn't arrived ends after the cut, so that it crosses the cut if it was in flight there. That
+    // doesn't hold if a restore has undone the message, or a gap may hide its receipt.
+    const isUnknown = this.#diagram?.events.some(
+      ({ type, seq }) => ["restore", "gap"].includes(type) && seq > Number(message.sent),
+    );
+    const beyondCut = isUnknown ? [] : this.#cutXs.map((x) => x + BEYOND);
+    return { x1, y1, x2: Math.max(x1 + STUB, ...beyondCut), y2: (y1 + y2) / 2 };
   }
 }
 

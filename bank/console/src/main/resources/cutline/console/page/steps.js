@@ -13,6 +13,7 @@
  */
 
 import { dollars } from "./format.js";
+import { isCanceled } from "./verdict.js";
 
 /**
  * @param {TraceEvent} event the next event
@@ -53,7 +54,9 @@ export function step(event, recording, state) {
     case "complete":
       return said(recording.finished === recording.size - 1 && "Every branch has finished recording.");
     case "abort":
-      return said(`${process} aborted the snapshot, so it has no total.`);
+      return said(
+        `${isCanceled(event.reason) ? "The snapshot was canceled" : `${process} aborted the snapshot`}, so it has no total.`,
+      );
     default:
       return null;
   }

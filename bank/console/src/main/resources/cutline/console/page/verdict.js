@@ -17,10 +17,24 @@ export function verdict({ status, reason, consistent, total, expected }) {
     return { sign: "✗", tone: "bad", words: off === 0 ? "inconsistent" : miss(off) };
   }
   if (status !== "COMPLETE") {
-    const words = reason?.startsWith("canceled") ? "canceled" : (WITHOUT_TOTAL[status] ?? status.toLowerCase());
-    return { sign: status === "UNDECIDED" ? "…" : "–", tone: "", words };
+    return { sign: status === "UNDECIDED" ? "…" : "–", tone: "", words: whyNoTotal({ status, reason }) };
   }
   return consistent ? { sign: "✓", tone: "good", words: "exact" } : { sign: "●", tone: "", words: "complete" };
+}
+
+/** @param {string|null|undefined} reason why a snapshot failed */
+export function isCanceled(reason) {
+  return reason?.startsWith("canceled") ?? false;
+}
+
+/** A word or two for a snapshot that isn't complete. @param {{status: string, reason: string|null}} snapshot */
+export function whyNoTotal({ status, reason }) {
+  return isCanceled(reason) ? "canceled" : (WITHOUT_TOTAL[status] ?? status.toLowerCase());
+}
+
+/** A reason without the word that the verdict has already said. @param {string|null} reason */
+export function cause(reason) {
+  return reason?.replace(/^canceled(?: \((.*)\))?$/, "$1");
 }
 
 /** How the snapshot went, or what it is waiting for. @param {Snapshot} snapshot */
@@ -32,7 +46,7 @@ export function details(snapshot) {
     slowest && `${slowest} finished last`,
     waitingFor.length > 0 && `waiting for ${listed(waitingFor)}`,
     lacksEvents && status === "COMPLETE" && "the log lacks some of its events",
-    reason,
+    cause(reason),
     ...(violations ?? []).map((one) => one.sentence),
   ]
     .filter(Boolean)

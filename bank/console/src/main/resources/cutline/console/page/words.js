@@ -1,6 +1,7 @@
 /** Describes events with sentences and symbols. */
 
 import { dollars } from "./format.js";
+import { isCanceled } from "./verdict.js";
 
 /**
  * @param {import("./types.js").TraceEvent} event
@@ -26,7 +27,7 @@ export function words(event) {
     case "complete":
       return `${process} finishes its part of ${snapshot}`;
     case "abort":
-      return `${process} aborts ${snapshot}${event.reason ? `: ${event.reason}` : ""}`;
+      return `${process} ${isCanceled(event.reason) ? "ends" : "aborts"} ${snapshot}${event.reason ? `: ${event.reason}` : ""}`;
     case "kill":
       return `${process} is killed`;
     case "restart":

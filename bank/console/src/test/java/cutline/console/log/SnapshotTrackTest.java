@@ -8,6 +8,7 @@ import cutline.console.lesson.Lessons;
 import cutline.console.lesson.Scenario;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
+import cutline.core.SnapshotStatus;
 import cutline.simulation.scenario.Delays;
 import cutline.simulation.scenario.ScenarioRun;
 import cutline.trace.Collector;
@@ -25,11 +26,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A kill can lose any of a branch's events, and the bank's result can arrive at any time. */
 class SnapshotTrackTest {
@@ -169,20 +174,106 @@ class SnapshotTrackTest {
     assertThat(log.snapshots(1, List::getFirst).isComplete()).isEqualTo(isFirstKept);
   }
 
+  /** A live log of the branches A, B and C. */
+  private static final class LiveBank {
+    final WatchedLog log;
+    private final Collector collector;
+
+    LiveBank() throws Exception {
+      EventLog whole = run("marker-rules").log();
+      log = WatchedLog.live(INFO, LogShape.of(whole));
+      collector = new Collector(whole.processes(), whole.header().order(), 10, log::add);
+    }
+
+    void add(String process, long at, EventDetails details) {
+      collector.take(new LocalEvent(process, at, details));
+    }
+
+    void record(String process, long at, String snapshot) {
+      add(process, at, new EventDetails.RecordState(snapshot, 10L));
+    }
+
+    void cancel(@Nullable String snapshot) {
+      SnapshotId id = snapshot == null ? null : SnapshotId.parse(snapshot);
+      log.decided(
+          new BankSnapshot(
+              new SnapshotResult<>(
+                  id,
+                  "A",
+                  SnapshotStatus.INCOMPLETE,
+                  "canceled",
+                  new TreeMap<>(),
+                  new TreeMap<>(),
+                  0),
+              30,
+              Instant.EPOCH,
+              Duration.ZERO,
+              0));
+    }
+
+    SnapshotTrack track() {
+      return log.snapshots(1, List::getFirst);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3})
+  void aCanceledSnapshotEndsAtItsAbortWheneverItsResultArrives(int resultAt) throws Exception {
+    var bank = new LiveBank();
+    List<Runnable> steps = new ArrayList<>();
+    steps.add(() -> bank.record("A", 1, ID));
+    steps.add(() -> bank.record("B", 2, ID));
+    steps.add(() -> bank.add("A", 3, new EventDetails.Abort(ID, "canceled")));
+    steps.add(resultAt, () -> bank.cancel(ID));
+    steps.forEach(Runnable::run);
+    bank.record("C", 4, ID);
+    assertThat(bank.track().balances()).containsOnlyKeys("A", "B");
+    assertThat(bank.track().last()).isEqualTo(3);
+    assertThat(bank.log.requests().failure()).isNull();
+    assertThat(bank.log.signals(0).signals()).noneMatch(signal -> signal.name().equals("notice"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFailedSnapshotWithoutAnAbortEndsAtTheNextRestart(boolean isResultEarly) throws Exception {
+    var bank = new LiveBank();
+    if (isResultEarly) {
+      bank.cancel(ID);
+    }
+    bank.record("A", 1, ID);
+    bank.add("A", 2, new EventDetails.Kill());
+    bank.cancel(ID);
+    String shown = EventJson.text(bank.track());
+    bank.add("A", 3, new EventDetails.Restart(10L));
+    bank.record("B", 4, ID);
+    assertThat(EventJson.text(bank.track())).isEqualTo(shown);
+  }
+
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = "A.1.2")
+  void aFailureThatIsNotInTheLogLastsUntilTheNextSnapshot(@Nullable String id) throws Exception {
+    var bank = new LiveBank();
+    bank.record("A", 1, ID);
+    bank.cancel(id);
+    assertThat(bank.log.requests().failure())
+        .isEqualTo(new WatchedLog.Failure("INCOMPLETE", "canceled"));
+    bank.record("B", 2, "B.1.1");
+    assertThat(bank.log.requests().failure()).isNull();
+  }
+
   @Test
-  void aCanceledSnapshotIsCalledThatAtOnceAndStopsChanging() throws Exception {
-    EventLog whole = run("marker-rules").log();
-    WatchedLog log = WatchedLog.live(INFO, LogShape.of(whole));
-    var bank = new Collector(whole.processes(), whole.header().order(), 10, log::add);
-    bank.take(new LocalEvent("A", 1, new EventDetails.RecordState(ID, 10L)));
-    log.overdue(List.of(new SnapshotRequest("A", SnapshotId.parse(ID), true)));
-    assertThat(log.awaitedInitiators()).isEmpty();
-    bank.take(new LocalEvent("A", 5, new EventDetails.Abort(ID, "no report from B")));
-    SnapshotTrack track = log.snapshots(1, List::getFirst);
-    assertThat(track.reason()).isEqualTo("canceled");
-    String shown = EventJson.text(track);
-    bank.take(new LocalEvent("B", 9, new EventDetails.RecordState(ID, 10L)));
-    assertThat(EventJson.text(track)).isEqualTo(shown);
+  void aSavedLogEndsBeforeAnOlderRunningSnapshotUnlessItIsStuck() throws Exception {
+    var bank = new LiveBank();
+    bank.record("A", 1, ID);
+    bank.record("B", 2, "B.1.1");
+    bank.add("B", 3, new EventDetails.Abort("B.1.1", "too slow"));
+    assertThat(bank.log.lastToSave()).isZero();
+    bank.log.overdue(List.of(new SnapshotRequest("A", SnapshotId.parse(ID))));
+    assertThat(bank.log.lastToSave()).isEqualTo(3);
+    bank.log.overdue(List.of());
+    bank.record("B", 20_000_000, "B.1.2");
+    assertThat(bank.log.lastToSave()).isEqualTo(3);
   }
 
   @Test

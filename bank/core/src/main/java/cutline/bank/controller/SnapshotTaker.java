@@ -102,7 +102,10 @@ final class SnapshotTaker {
     } else if (snapshot.status() == SnapshotStatus.INCOMPLETE) {
       snapshot = withCause(snapshot);
     }
-    if (progress != null && progress.isCancelled() && !snapshot.isComplete()) {
+    if (progress != null
+        && progress.isCancelled()
+        && !snapshot.isComplete()
+        && !String.valueOf(snapshot.reason()).startsWith(BankSnapshot.CANCELED)) {
       snapshot =
           withReason(snapshot, "%s (%s)".formatted(BankSnapshot.CANCELED, snapshot.reason()));
     }

@@ -3,6 +3,7 @@ package cutline.bank.domain;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.listener.DecidedSnapshot;
+import cutline.runtime.listener.ProcessEvent;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +30,7 @@ public record BankSnapshot(
     List<String> disputed) {
 
   /** The first word of the reason for a snapshot that a user has canceled. */
-  public static final String CANCELED = "canceled";
+  public static final String CANCELED = ProcessEvent.SnapshotFailed.CANCELED;
 
   public BankSnapshot(
       SnapshotResult<BranchState, Transfer> snapshot,

@@ -80,7 +80,7 @@ final class SnapshotNarrator {
   /** Returns whether the initiator's reason lists this member, as in "no report from A, B". */
   private boolean wasMissed(String reason) {
     String start = ".*" + Pattern.quote(ProcessEvent.SnapshotFailed.NO_REPORT);
-    return reason.matches(start + "(.*, )?" + Pattern.quote(member) + "([, ].*)?");
+    return reason.matches(start + "(.*, )?" + Pattern.quote(member) + "([, )].*)?");
   }
 
   void retrieved(SnapshotId id) {

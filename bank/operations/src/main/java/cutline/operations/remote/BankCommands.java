@@ -50,9 +50,7 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
 
     default void progress(List<SlowSnapshot> snapshots) {}
 
-    /**
-     * Called repeatedly with all requests that are slow, wait for a dead branch or are canceled.
-     */
+    /** Called repeatedly with all requests that are slow or wait for a dead initiator. */
     default void overdue(List<SnapshotRequest> requests) {}
 
     /**
@@ -274,11 +272,12 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
   }
 
   private String restart(String branch) throws Refusal, InterruptedException {
-    String result = Objects.requireNonNull(processes).restart(branch, paused);
-    if (paused) { // An earlier command may have started the branch.
-      pause(true);
+    try {
+      return Objects.requireNonNull(processes).restart(branch, paused);
+    } finally {
+      // An earlier command may have started the branch, which has missed any pause or resume since.
+      pause(paused);
     }
-    return result;
   }
 
   /**

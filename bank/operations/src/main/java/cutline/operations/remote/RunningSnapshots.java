@@ -102,7 +102,6 @@ final class RunningSnapshots implements AutoCloseable {
   /** Returns false if there is no snapshot to cancel. */
   synchronized boolean cancel() {
     running.forEach(snapshot -> snapshot.isCancelled = true);
-    draw(System.nanoTime());
     return !running.isEmpty();
   }
 
@@ -139,19 +138,20 @@ final class RunningSnapshots implements AutoCloseable {
     if (snapshot.arrived != arrived || now - drawnAt >= REDRAW_INTERVAL) {
       snapshot.arrived = arrived;
       draw(now);
+      reportOverdue(now);
     }
+  }
+
+  private void reportOverdue(long now) {
+    listener.overdue(
+        running.stream()
+            .filter(each -> now - each.startedAt >= SLOW || each.waitedFor.contains(each.initiator))
+            .map(each -> new SnapshotRequest(each.initiator, each.id))
+            .toList());
   }
 
   private void draw(long now) {
     drawnAt = now;
-    listener.overdue(
-        running.stream()
-            .filter(each ->
-                now - each.startedAt >= SLOW
-                    || each.isCancelled
-                    || each.waitedFor.contains(each.initiator))
-            .map(each -> new SnapshotRequest(each.initiator, each.id, each.isCancelled))
-            .toList());
     listener.progress(
         running.stream()
             .filter(each -> each.isSlow(now))
@@ -166,6 +166,8 @@ final class RunningSnapshots implements AutoCloseable {
     if (taken != null) {
       listener.ended(taken, snapshot.waitedFor);
     }
+    // The result comes first, or the page would show the previous snapshot for a moment.
+    reportOverdue(System.nanoTime());
     notifyAll();
   }
 

@@ -60,6 +60,15 @@ class SnapshotNarratorTest {
             "finished its part: balance $900, and $5 in flight");
   }
 
+  @Test
+  void aMemberThatACanceledSnapshotWaitedForWasTooLate() {
+    narrator(2)
+        .narrate(
+            new ProcessEvent.SnapshotFailed<>(
+                new SnapshotId("A", 1, 1), "canceled (no report from B)"));
+    assertThat(lines).singleElement().asString().contains("B was too late");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -65,5 +65,8 @@ public sealed interface ProcessEvent<S, M> {
 
     /** In a reason, precedes the comma-separated processes that missed the deadline. */
     public static final String NO_REPORT = "no report from ";
+
+    /** The first word of the reason for a snapshot that a user has canceled. */
+    public static final String CANCELED = "canceled";
   }
 }

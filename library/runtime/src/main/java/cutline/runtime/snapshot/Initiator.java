@@ -87,14 +87,15 @@ public final class Initiator<S, M> {
       Duration timeout,
       long startedAt,
       Assembly<LocalSnapshot, ByteString> assembly,
-      Map<String, Fragments> fragments) {
+      Map<String, Fragments> fragments,
+      boolean isCanceled) {
 
     long deadline() {
       return startedAt + timeout.toNanos();
     }
 
-    Undecided dueAtOnce() {
-      return new Undecided(request, Duration.ZERO, startedAt, assembly, fragments);
+    Undecided canceled() {
+      return new Undecided(request, Duration.ZERO, startedAt, assembly, fragments, true);
     }
   }
 
@@ -160,7 +161,7 @@ public final class Initiator<S, M> {
   /** Ends an undecided snapshot at the end of this step. */
   public void cancel(String request) {
     undecided.replaceAll(
-        (id, snapshot) -> snapshot.request().equals(request) ? snapshot.dueAtOnce() : snapshot);
+        (id, snapshot) -> snapshot.request().equals(request) ? snapshot.canceled() : snapshot);
   }
 
   private void save(long now) {
@@ -185,7 +186,8 @@ public final class Initiator<S, M> {
         timeout,
         startedAt,
         new Assembly<>(id, context.topology().names()),
-        new LinkedHashMap<>());
+        new LinkedHashMap<>(),
+        false);
   }
 
   public int reported(SnapshotId id) {
@@ -285,7 +287,11 @@ public final class Initiator<S, M> {
       new LinkedHashMap<>(undecided)
           .forEach((id, snapshot) -> {
             if (snapshot.deadline() <= now) {
-              String reason = whyLate(snapshot.assembly().missing());
+              String why = whyLate(snapshot.assembly().missing());
+              String reason =
+                  snapshot.isCanceled()
+                      ? "%s (%s)".formatted(ProcessEvent.SnapshotFailed.CANCELED, why)
+                      : why;
               decide(id, snapshot.assembly().decide(SnapshotStatus.INCOMPLETE, reason), now);
             }
           });

@@ -352,7 +352,10 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   public void decided(SnapshotId id, SnapshotStatus status, Decision decision) {
     if (status != SnapshotStatus.COMPLETE) {
-      events.report(new ProcessEvent.SnapshotFailed<>(id, status + ": " + decision.getReason()));
+      String reason = decision.getReason();
+      boolean isCanceled = reason.startsWith(ProcessEvent.SnapshotFailed.CANCELED);
+      events.report(
+          new ProcessEvent.SnapshotFailed<>(id, isCanceled ? reason : status + ": " + reason));
     }
     if (status == SnapshotStatus.COMPLETE) {
       recorder.markComplete(id, decision.getTag());

@@ -152,6 +152,7 @@ class SnapshotInitiatorTest extends SnapshotScene {
     a.initiate("other", TIMEOUT);
     a.act(() -> a.access().cancel("request"));
     assertThat(onlyDecision().status()).isEqualTo(SnapshotStatus.INCOMPLETE);
+    assertThat(onlyDecision().reason()).isEqualTo("canceled (no report from B, C)");
   }
 
   @Test

@@ -63,8 +63,7 @@ class DemoPageIT {
       page.keyboard().press("s");
       Browser.awaitText(page.locator(".waiting"), ".*waiting for A.*");
       page.getByText("Cancel").click();
-      Browser.awaitText(
-          page.locator(".last"), ".*No total: canceled\\s+canceled \\(no report from A\\)");
+      Browser.awaitText(page.locator(".last"), ".*No total: canceled\\s+no report from A");
       page.keyboard().press("s");
       Browser.awaitText(page.locator(".waiting:visible"), ".*waiting for A.*");
       page.keyboard().press(" ");
@@ -105,7 +104,7 @@ class DemoPageIT {
       assertThat(page.locator(".results, .last").allInnerTexts())
           .noneMatch(text -> text.contains("✓"));
       page.getByText("Cancel").click();
-      Browser.awaitText(page.locator("body"), ".*(No snapshot|No total): canceled.*");
+      Browser.awaitText(page.locator(".last"), ".*(No snapshot|No total): canceled.*");
       tmux.awaitLine("^Snapshot (\\S+  )?canceled .*");
     }
   }

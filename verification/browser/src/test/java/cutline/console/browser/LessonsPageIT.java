@@ -152,6 +152,8 @@ class LessonsPageIT {
     server.start();
     try {
       String site = "http://127.0.0.1:%d/".formatted(server.getAddress().getPort());
+      page.navigate(site + "?straight=1#space-time");
+      page.locator("space-time.straight").waitFor();
       page.navigate(site + "?lesson=marker&t=999#learn");
       Browser.awaitText(page.locator("button.next"), "Next lesson");
       Browser.awaitText(page.locator(".what-if"), ".*Click it.*");
@@ -296,6 +298,28 @@ class LessonsPageIT {
     Browser.awaitText(page.locator(".cut-name.chosen"), "cut of snapshot 0, without .*");
     page.getByText("Original run").waitFor();
     assertThat(page.getByText("Straighten the cut").count()).isZero();
+  }
+
+  @Test
+  void aNaiveSumIsComparedWithWhatADropHasLeft() {
+    Page page = open("&lesson=naive-invents&drop=m1&t=99");
+    Browser.awaitText(page.locator(".figure.total"), ".*\\$16\\s*✗ \\$4 missing");
+    Browser.awaitText(page.locator(".figure.naive"), ".*\\$20\\s*✗ \\$4 too much");
+    Browser.awaitText(page.locator("run-strip .tag.dropped"), "\\$4 lost");
+  }
+
+  @Test
+  void answersSurviveAVisitToAnotherScreen() {
+    Page page = browser.page(browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE));
+    page.navigate(console.launchLink() + "&lesson=marker#learn");
+    page.locator(".caption p").first().waitFor();
+    while (page.locator(".because").count() == 0) {
+      page.locator("button.next").click();
+    }
+    page.locator("nav").getByText("Space-time").click();
+    page.locator("space-time-screen").waitFor();
+    page.locator("nav").getByText("Learn").click();
+    page.locator(".because").waitFor();
   }
 
   @Test

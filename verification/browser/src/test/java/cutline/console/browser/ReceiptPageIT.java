@@ -2,6 +2,7 @@ package cutline.console.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.BoundingBox;
 import cutline.bank.domain.BankSnapshot;
@@ -151,6 +152,32 @@ class ReceiptPageIT {
   }
 
   @Test
+  void aCanceledSnapshotIsCalledThatOnce() {
+    bank.add("A", new EventDetails.Abort("A.1.1", "canceled (no report from B)"));
+    await(".last", ".*No total: canceled\\s+no report from B");
+    pause();
+    await(".why", "The snapshot was canceled, so it has no total.");
+    page.keyboard().press("2");
+    await("p.verdict", "– canceled · no report from B");
+  }
+
+  @Test
+  void aLinkToTheLiveCutKeepsItsSnapshot() {
+    bank.deliverAll();
+    await(".sum", EXACT);
+    page.keyboard().press("2");
+    page.locator(".cut.chosen").waitFor();
+    page.keyboard().type("xl");
+    page.waitForCondition(() -> page.url().contains("snapshot=A.1.1&straight=1"));
+    String link = page.url();
+    page.navigate("about:blank");
+    bank.record("B", "B.1.1");
+    bank.deliverAll();
+    page.navigate(link);
+    await("space-time.straight .cut-name.chosen", "cut of snapshot A.1.1");
+  }
+
+  @Test
   void aLateRecordDoesNotStartAForgottenSnapshotAgain() {
     bank.add("A", new EventDetails.Abort("A.1.1", "it took too long"));
     bank.record("A", "A.1.2");
@@ -261,7 +288,11 @@ class ReceiptPageIT {
                   .sum())
           .isEqualTo(9_000);
       page.setViewportSize(1280, 720);
-      page.locator(".sum").scrollIntoViewIfNeeded();
+      BoundingBox panel = Browser.box(page.locator("bank-screen aside"));
+      for (Locator row : page.locator(".receipt :is(li, .sum)").all()) {
+        BoundingBox box = Browser.box(row);
+        assertThat(box.y).isBetween(panel.y, panel.y + panel.height - box.height);
+      }
       assertThat(page.locator(".receipt div + div b").allTextContents())
           .hasSize(9)
           .endsWith("$640");
@@ -274,7 +305,7 @@ class ReceiptPageIT {
   void aRequestWithoutASnapshotReplacesThePreviousResult() {
     bank.deliverAll();
     await(".sum", EXACT);
-    console.log().overdue(List.of(new SnapshotRequest("B", null, false)));
+    console.log().overdue(List.of(new SnapshotRequest("B", null)));
     await(".waiting:visible", "The snapshot is waiting for B\\.");
     await(".results", "snapshot\\s+–\\s*waiting for B");
     assertThat(page.locator(".receipt").count()).isZero();
@@ -283,8 +314,10 @@ class ReceiptPageIT {
         .log()
         .decided(
             BankSnapshot.none("B", SnapshotStatus.INCOMPLETE, "canceled", 2_000, Instant.EPOCH));
-    await("#notices", "No snapshot: canceled");
-    await(".sum", EXACT);
+    await(".last", "No snapshot: canceled");
+    await(".results", "snapshot\\s+–\\s*canceled");
+    bank.record("B", "B.1.1");
+    await(".sum", ".* so far");
   }
 
   @Test

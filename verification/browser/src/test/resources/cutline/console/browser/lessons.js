@@ -4,7 +4,7 @@ async () => {
   const [{ App }, { get }, { linkTo, openLink }, { CutState }] = await Promise.all(
     ["app.js", "api.js", "artefacts.js", "cut-state.js", "space-time.js"].map(load),
   );
-  const seen = { faults: [], runs: 0, caught: 0, missed: 0, copies: 0, crossing: 0, partial: 0 };
+  const seen = { faults: [], runs: 0, caught: 0, missed: 0, copies: 0, crossing: 0, partial: 0, uncaught: 0, stubs: 0 };
   const sum = (numbers) => numbers.reduce((total, one) => total + one, 0);
   const amounts = (text) => [...text.matchAll(/\$(\d[\d,]*)/g)].map(([, digits]) => Number(digits.replaceAll(",", "")));
   const isReceipt = ({ type }) => type.endsWith("receive");
@@ -86,7 +86,7 @@ async () => {
     }
   }
 
-  /** Counts where each received transfer crosses the drawn cut. A zigzag may be crossed twice, which is no crossing. */
+  /** Counts where each transfer crosses the drawn cut. A zigzag may be crossed twice, which is no crossing. */
   async function checkCuts(expect, json, run) {
     const diagram = await get("/api/diagram", { log: run.log });
     const picture = document.body.appendChild(document.createElement("space-time"));
@@ -101,17 +101,22 @@ async () => {
       expect(!unrecorded.some((y) => segments.some(([a, b]) => a.y <= y && y <= b.y)), "a cut crosses a branch that hasn't recorded");
       seen.partial += unrecorded.length;
       picture.querySelectorAll(".message").forEach((line, index) => {
-        const { message, to, amount, received, recorded } = diagram.messages[index];
+        const { message, to, amount, received, recorded, forward, backward } = diagram.messages[index];
         const [x1, y1, x2, y2] = [line.x1, line.y1, line.x2, line.y2].map(({ baseVal }) => baseVal.value);
-        const gaveUp = json.events.some((one) => one.type === "abort" && one.snapshot === snapshot && one.process === to && one.seq < received);
-        if (amount === null || received === null || gaveUp || unrecorded.some((y) => (y - y1) * (y - y2) <= 0)) {
+        if (amount === null || !(to in records) || unrecorded.some((y) => (y - y1) * (y - y2) <= 0)) {
           return;
         }
         // Moving the arrow a little keeps it off the cut's corners. One that causes a record is received after it.
         const [p, q] = [{ x: x1 + 0.3, y: y1 + 0.01 }, { x: x2 + 0.3, y: y2 + 0.01 }];
         const crosses = segments.filter(([a, b]) => side(p, q, a) !== side(p, q, b) && side(a, b, p) !== side(a, b, q)).length % 2 === 1;
+        const where = `${message} and the cut of ${snapshot}`;
+        const isCaught = recorded.includes(snapshot);
+        expect(crosses === [...forward, ...backward].includes(snapshot), where);
+        expect(!crosses || isCaught || line.matches(".lost, .backward, .open"), `${where}: it looks plain`);
         // A planted bug breaks this rule, which is its lesson.
-        expect(json.bug !== null || crosses === recorded.includes(snapshot), `${message} and the cut of ${snapshot}`);
+        expect(json.bug !== null || crosses || !isCaught, `${where}: it is caught`);
+        seen.uncaught += line.matches(".lost") ? 1 : 0;
+        seen.stubs += crosses && received === null ? 1 : 0;
         seen.crossing += crosses ? 1 : 0;
       });
     }
