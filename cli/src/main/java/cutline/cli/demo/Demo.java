@@ -149,6 +149,12 @@ final class Demo implements BankCommands.Listener {
     print(DemoText.lines(notice));
   }
 
+  /** The page shows a wait for as long as it lasts. A notice there would outlive it. */
+  @Override
+  public void waiting(Notice notice) {
+    print(DemoText.lines(notice));
+  }
+
   @Override
   public void progress(List<BankCommands.SlowSnapshot> snapshots) {
     if (prompt != null) {

@@ -5,7 +5,6 @@ import "./event-list.js";
 import "./state-table.js";
 import { get } from "./api.js";
 import { h, setText } from "./dom.js";
-import { listed } from "./format.js";
 import { bankLegend } from "./legend.js";
 import { receipt } from "./receipt.js";
 import { snapshotButton } from "./snapshot-button.js";
@@ -30,9 +29,6 @@ class BankScreen extends HTMLElement {
   #paused = h("p", { class: "paused", role: "status" }, "‖ Transfers are paused");
   #commands = h("div", { class: "commands", role: "group", "aria-label": "Commands" });
   #last = h("div", { class: "last" });
-  #wait = h("span", { role: "status" });
-  #cancel = h("button", { type: "button", onclick: () => this.#app?.command("cancel") }, "Cancel");
-  #waiting = h("p", { class: "waiting", hidden: true }, this.#wait, this.#cancel);
   #why = h("p", { class: "why", role: "status" });
   /** @type {App|null} */
   #app = null;
@@ -47,15 +43,7 @@ class BankScreen extends HTMLElement {
         h("div", { class: "stage" }, this.#stage, this.#table, this.#paused),
         bankLegend(),
       ),
-      h(
-        "aside",
-        { "aria-label": "Snapshot and events" },
-        this.#commands,
-        this.#waiting,
-        this.#last,
-        this.#why,
-        this.#events,
-      ),
+      h("aside", { "aria-label": "Snapshot and events" }, this.#commands, this.#last, this.#why, this.#events),
     );
     this.#stage.addEventListener("choose", (event) => {
       /** @type {App} */ (this.#app).chosen = /** @type {CustomEvent} */ (event).detail;
@@ -147,13 +135,6 @@ class BankScreen extends HTMLElement {
     this.#table.show(state, pictured);
     this.#paused.hidden = !paused;
     this.#showSnapshot(state);
-    // This is about the bank as it is now, even if the picture shows its past.
-    const { id, waitingFor = [] } = app.snapshots.at(-1) ?? {};
-    const [name, awaited] =
-      app.requests.awaited.length > 0 ? ["The snapshot", app.requests.awaited] : [`Snapshot ${id}`, waitingFor];
-    this.#waiting.hidden = app.player.mode !== "live" || awaited.length === 0;
-    this.#cancel.hidden = !app.may("cancel");
-    setText(this.#wait, `${name} is waiting for ${listed(awaited)}.`);
     setText(this.#why, (app.player.leisurely && pictured?.step?.sentence) || "");
     if (this.#pause) {
       this.#pause.data = paused ? "Resume transfers" : "Pause transfers";

@@ -69,7 +69,7 @@ export class ConservationBar extends HTMLElement {
       const { sign, tone, words } = verdict(result);
       judge(this.#snapshot, result.total, null, tone ? `${sign} ${words}` : words, tone);
     } else {
-      judge(this.#snapshot, null, null, recording?.running ? "under way" : "");
+      judge(this.#snapshot, null, null, recording?.running || player.following ? "under way" : "");
     }
     this.#naive.box.hidden = !naive;
     if (naive) {

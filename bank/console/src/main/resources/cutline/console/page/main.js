@@ -13,6 +13,7 @@ import { App } from "./app.js";
 import { explain, takeKey } from "./api.js";
 import { choose, help, typedDuring } from "./dialogs.js";
 import { h, set, setText } from "./dom.js";
+import { listed } from "./format.js";
 import { offerChange } from "./fork.js";
 import { copyLink, exports, openLink } from "./artefacts.js";
 import { followAddress, navigate } from "./navigation.js";
@@ -252,6 +253,20 @@ app.addEventListener("online", (event) => {
 });
 app.addEventListener("guide", (event) => (timeline.guide = /** @type {CustomEvent} */ (event).detail));
 
+const waiting = /** @type {HTMLElement} */ (document.querySelector(".waiting"));
+const cancel = /** @type {HTMLElement} */ (waiting.lastElementChild);
+cancel.onclick = () => app.command("cancel");
+
+/** Says what a snapshot is waiting for. This is about the bank as it is now, even if the screen shows its past. */
+function showWait() {
+  const { id, waitingFor = [] } = app.snapshots.at(-1) ?? {};
+  const asked = app.requests.awaited;
+  const [name, awaited] = asked.length > 0 ? ["The snapshot", asked] : [`Snapshot ${id}`, waitingFor];
+  waiting.hidden = app.player.mode !== "live" || awaited.length === 0;
+  cancel.hidden = !app.may("cancel");
+  setText(/** @type {HTMLElement} */ (waiting.firstElementChild), `${name} is waiting for ${listed(awaited)}.`);
+}
+
 let before = performance.now();
 /** @param {number} now */
 function frame(now) {
@@ -273,6 +288,7 @@ function frame(now) {
       screen()?.render?.();
     }
     bar.show(app);
+    showWait();
     timeline.update();
     choice.update();
     screen()?.update?.();

@@ -92,18 +92,18 @@ final class SnapshotTaker {
     Instant startedAt = clock.instant();
     InitiatorReplies answers = initiate(initiator, progress);
     SnapshotResult<BranchState, Transfer> snapshot = answers.snapshot;
+    boolean isCanceled = progress != null && progress.isCancelled();
     if (snapshot == null) {
       String what = answers.id == null ? "no answer from " : "no decision from ";
-      String reason =
-          answers.reason == null ? connections.describe(what, initiator) : answers.reason;
+      String silence = isCanceled ? what + initiator : connections.describe(what, initiator);
+      String reason = answers.reason == null ? silence : answers.reason;
       snapshot =
           new SnapshotResult<>(
               answers.id, initiator, answers.status, reason, new TreeMap<>(), new TreeMap<>(), 0);
     } else if (snapshot.status() == SnapshotStatus.INCOMPLETE) {
       snapshot = withCause(snapshot);
     }
-    if (progress != null
-        && progress.isCancelled()
+    if (isCanceled
         && !snapshot.isComplete()
         && !String.valueOf(snapshot.reason()).startsWith(BankSnapshot.CANCELED)) {
       snapshot =

@@ -48,6 +48,11 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
      */
     void notice(Notice notice);
 
+    /** Says that a snapshot has started to wait for a dead branch. */
+    default void waiting(Notice notice) {
+      notice(notice);
+    }
+
     default void progress(List<SlowSnapshot> snapshots) {}
 
     /** Called repeatedly with all requests that are slow or wait for a dead initiator. */

@@ -131,7 +131,7 @@ final class RunningSnapshots implements AutoCloseable {
         .forEach((member, why) -> {
           if ((id != null || member.equals(snapshot.initiator)) && snapshot.waitedFor.add(member)) {
             String name = id == null ? "The snapshot" : "Snapshot " + id;
-            listener.notice(Notice.of("%s is waiting for %s (%s)".formatted(name, member, why)));
+            listener.waiting(Notice.of("%s is waiting for %s (%s)".formatted(name, member, why)));
           }
         });
     long now = System.nanoTime();

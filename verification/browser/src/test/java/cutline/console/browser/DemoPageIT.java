@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.WaitForSelectorState;
 import cutline.cli.testing.CommandResult;
 import cutline.cli.testing.Program;
 import cutline.cli.testing.Tmux;
@@ -103,9 +104,14 @@ class DemoPageIT {
       tmux.awaitLine(".*napshot.* is waiting for B \\(killed\\)");
       assertThat(page.locator(".results, .last").allInnerTexts())
           .noneMatch(text -> text.contains("✓"));
+      page.keyboard().press("2");
       page.getByText("Cancel").click();
+      page.keyboard().press("1");
       Browser.awaitText(page.locator(".last"), ".*(No snapshot|No total): canceled.*");
-      tmux.awaitLine("^Snapshot (\\S+  )?canceled .*");
+      page.locator(".waiting")
+          .waitFor(new Locator.WaitForOptions().setState(WaitForSelectorState.HIDDEN));
+      assertThat(page.locator("footer").innerText()).doesNotContain("is waiting");
+      tmux.awaitLine("^Snapshot (\\S+  )?canceled \\([^(]*");
     }
   }
 
