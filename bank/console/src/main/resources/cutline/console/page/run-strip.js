@@ -37,8 +37,6 @@ const NAMES = 50;
 const LEFT = NAMES + BEYOND;
 const RIGHT = BEYOND;
 const TOP = 4;
-/** Length of the line of a dropped message, in pixels. */
-const STUB = 80;
 /** How far right of the cursor the veil starts, in pixels, as in style.css. */
 const VEIL_MARGIN = 10;
 /** If more messages than this are highlighted, their amounts are left out, because they would be unreadable. */
@@ -163,7 +161,8 @@ export class RunStrip extends HTMLElement {
         y2: y(to),
       };
       if (kind === "dropped") {
-        Object.assign(ends, { x2: Math.min(ends.x1 + STUB, width - RIGHT), y2: (ends.y1 + ends.y2) / 2 });
+        // It may be the last event, so it must not reach under the veil.
+        Object.assign(ends, { x2: ends.x1, y2: (ends.y1 + ends.y2) / 2 });
       }
       this.#svg.append(
         s(
@@ -209,7 +208,11 @@ export class RunStrip extends HTMLElement {
       );
     }
     for (const { tag, ends } of tags.length <= MAX_TAGS ? tags : []) {
-      labels.along(tag, ends);
+      if (tag.matches(".dropped")) {
+        labels.near(tag, ends.x2, ends.y2, [-1]);
+      } else {
+        labels.along(tag, ends);
+      }
       this.#svg.append(tag);
     }
     describe(this.#legend, this.#svg);

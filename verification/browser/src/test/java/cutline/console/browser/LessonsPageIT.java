@@ -306,6 +306,7 @@ class LessonsPageIT {
     Browser.awaitText(page.locator(".figure.total"), ".*\\$16\\s*✗ \\$4 missing");
     Browser.awaitText(page.locator(".figure.naive"), ".*\\$20\\s*✗ \\$4 too much");
     Browser.awaitText(page.locator("run-strip .tag.dropped"), "\\$4 lost");
+    assertThat(page.locator("run-strip .tag.dropped").isVisible()).isTrue();
   }
 
   @Test
