@@ -1020,6 +1020,7 @@
       <!-- `verification/bench peers` compares Cutline with this module. Ordinary builds don't need it. -->
       <id>peers</id>
       <modules>
+        <module>verification/bench-src/dbos</module>
         <module>verification/bench-src/flink</module>
         <module>verification/bench-src/streams</module>
       </modules>

@@ -69,6 +69,10 @@ public final class BenchCommand implements Callable<Integer> {
               "the library's rates with its state in PostgreSQL, compared with RocksDB",
               StoreComparison::measure),
           new Benchmark(
+              List.of("requests"),
+              "idempotent requests with an outside call, compared with DBOS Transact",
+              RequestComparison::measure),
+          new Benchmark(
               List.of("peers.flink"),
               "snapshots compared with Apache Flink's checkpoints",
               FlinkComparison::measure),

@@ -20,10 +20,20 @@ final class StoreComparison implements AutoCloseable {
 
   private StoreComparison(Setting setting) throws IOException {
     this.setting = setting;
+    server = startServer(setting);
+  }
+
+  static PostgresCluster startServer(Setting setting) throws IOException {
     // If this is root, PostgreSQL runs as another user, who needs access.
     Files.setPosixFilePermissions(
         setting.directory(), PosixFilePermissions.fromString("rwx--x--x"));
-    server = new PostgresCluster(PostgresCluster.programs(""), setting.directory(), "");
+    return new PostgresCluster(PostgresCluster.programs(""), setting.directory(), "");
+  }
+
+  /** Creates a database, and returns its JDBC URL. */
+  static String newDatabase(PostgresCluster server, String name) throws Exception {
+    server.create(name);
+    return server.jdbcUrl(name, PostgresCluster.OWNER) + "&password=" + PostgresCluster.PASSWORD;
   }
 
   static void measure(Setting setting) throws Exception {
@@ -42,9 +52,7 @@ final class StoreComparison implements AutoCloseable {
   }
 
   private Child inDatabase() throws Exception {
-    server.create("bank");
-    String url =
-        server.jdbcUrl("bank", PostgresCluster.OWNER) + "&password=" + PostgresCluster.PASSWORD;
+    String url = newDatabase(server, "bank");
     return new Child(LibraryBank.class, ACCOUNTS, setting.directory(), "json", url);
   }
 
