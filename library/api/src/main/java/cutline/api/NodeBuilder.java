@@ -166,14 +166,15 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
                 database,
                 schema,
                 name,
-                isStandby ? this::reportStandBy : null,
+                isStandby ? this::standBy : null,
                 report,
                 network::disconnectAll);
     storeChoice = new StoreChoice("its database", /* isDatabase= */ true, opener);
     return this;
   }
 
-  private void reportStandBy() {
+  private void standBy() {
+    var unused = WarmUp.run(Objects.requireNonNull(codec));
     Node.LOG.log(Level.INFO, name + " is owned by another process, so this one stands by");
   }
 
@@ -183,7 +184,9 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * addresses in everyone's {@link #peers}. The first becomes the owner. Another takes over once
    * the owner is closed, has stopped, {@linkplain #hangTimeout hangs}, has sent no heartbeat for
    * five seconds, or has lost its session with the {@linkplain #store(DataSource) database}, which
-   * this setting requires. A waiting process neither listens nor reads the state.
+   * this setting requires. A waiting process neither listens on its port nor reads the state. To
+   * take over sooner, it first warms up its JVM, with two toy nodes that talk over the loopback
+   * interface for a moment.
    */
   public NodeBuilder<S, M, A> standby() {
     isStandby = true;
@@ -270,12 +273,15 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   /**
-   * Adds a service, which the application can call with {@link Context#request}.
+   * Adds a service, which the application can call with {@link Context#request}. After its first
+   * service, a node can no longer restore the earlier snapshots in which it had no keyed state or
+   * timers.
    *
    * @param name the sender of the service's answers: 1 to 40 ASCII letters, digits, {@code _},
    *     {@code .} or {@code -}. No node may have the same name. Stored requests and their ids refer
    *     to it, so don't change it
-   * @param limit how many attempts may run at once, from 1 to 1,000
+   * @param limit how many attempts may run at once, from 1 to 1,000. One that has timed out no
+   *     longer counts
    * @param timeout after how long an attempt is interrupted and counts as failed; at most a day
    * @throws IllegalArgumentException if the name is taken, or an argument is out of range
    */
