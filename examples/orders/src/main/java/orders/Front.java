@@ -22,11 +22,12 @@ public record Front(Node<Integer, Message, Orders> node) implements HttpHandler 
   @Override
   public void handle(HttpExchange exchange) throws IOException {
     String key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
-    String card = new String(exchange.getRequestBody().readNBytes(MAX_CARD + 1), UTF_8);
-    if (!exchange.getRequestMethod().equals("POST") || card.length() > MAX_CARD) {
-      respond(exchange, 400, "post a card of at most " + MAX_CARD + " characters");
+    byte[] body = exchange.getRequestBody().readNBytes(MAX_CARD + 1);
+    if (!exchange.getRequestMethod().equals("POST") || body.length > MAX_CARD) {
+      respond(exchange, 400, "post a card of at most " + MAX_CARD + " bytes");
       return;
     }
+    String card = new String(body, UTF_8);
     try {
       Message reply = node.request(key, new Place(card), Duration.ofSeconds(10)).join();
       respond(exchange, 200, ((Done) reply).status().name());

@@ -41,6 +41,10 @@ final class CanonicalJson {
   private final ObjectWriter writer;
 
   CanonicalJson(Class<?> type) {
+    if (!JsonTypes.of(type).namesSubtypes()) {
+      throw new IllegalArgumentException(
+          "with Id.DEDUCTION, two requests could get the same id: use @JsonTypeInfo(use = Id.NAME)");
+    }
     JsonMapper.Builder builder =
         JsonFormat.mapper(JsonFormat.factory(/* hasMap= */ true))
             .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING)

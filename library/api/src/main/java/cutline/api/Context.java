@@ -57,7 +57,10 @@ public interface Context<M> {
     throw new UnsupportedOperationException("this context has no services");
   }
 
-  /** Returns whether there is a connection to a peer now. You can send messages without one. */
+  /**
+   * Returns whether there is a connection to a peer now. You can send messages without one, and a
+   * node has none to itself.
+   */
   boolean isConnected(String to);
 
   /**

@@ -5,7 +5,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -24,6 +23,8 @@ import java.util.stream.Stream;
  *       acknowledged
  *   <li>{@code cutline.channel.blocked}: for each {@code peer}, 1 if the channel from it is
  *       blocked, otherwise 0
+ *   <li>{@code cutline.self.backlog} and {@code cutline.self.blocked}: the same for the messages
+ *       that the node sends to itself
  *   <li>{@code cutline.clients.unanswered}: the clients' requests that have no reply
  *   <li>{@code cutline.clients.age}: the seconds since the oldest of them was made; 0 if there is
  *       none
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
  *       requests to each {@code service}
  * </ul>
  *
- * <p>The channels' metrics also list the node itself and each service as a {@code peer}.
+ * <p>The channels' metrics also list each service as a {@code peer}.
  */
 public final class CutlineMetrics implements MeterBinder {
 
@@ -58,23 +59,23 @@ public final class CutlineMetrics implements MeterBinder {
     bindRequests(registry, "cutline.clients", "", Tags.empty());
     node.services.forEach(
         service -> bindRequests(registry, "cutline.service", service, Tags.of("service", service)));
-    for (String peer :
-        Stream.of(node.others, Set.of(node.name), node.services).flatMap(Set::stream).toList()) {
-      bind(
-          registry,
-          Gauge.builder(
-                  "cutline.channel.backlog",
-                  node.gauges.backlogs,
-                  all -> all.getOrDefault(peer, 0L))
-              .tag("peer", peer));
-      bind(
-          registry,
-          Gauge.builder(
-                  "cutline.channel.blocked",
-                  node.gauges.blocked,
-                  all -> all.getOrDefault(peer, false) ? 1 : 0)
-              .tag("peer", peer));
-    }
+    bindChannel(registry, "cutline.self", node.name, Tags.empty());
+    Stream.concat(node.others.stream(), node.services.stream())
+        .forEach(peer -> bindChannel(registry, "cutline.channel", peer, Tags.of("peer", peer)));
+  }
+
+  private void bindChannel(MeterRegistry registry, String prefix, String peer, Tags tags) {
+    bind(
+        registry,
+        Gauge.builder(prefix + ".backlog", node.gauges.backlogs, all -> all.getOrDefault(peer, 0L))
+            .tags(tags));
+    bind(
+        registry,
+        Gauge.builder(
+                prefix + ".blocked",
+                node.gauges.blocked,
+                all -> all.getOrDefault(peer, false) ? 1 : 0)
+            .tags(tags));
   }
 
   private void bindRequests(MeterRegistry registry, String prefix, String service, Tags tags) {

@@ -91,12 +91,13 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
    * state, its timers and its messages. The heir receives the messages that were in flight to the
    * leaving process, and counts as the sender of those that were in flight from it. So the heir may
    * receive messages from itself. It also inherits the requests and the kept replies, so give it
-   * the same services. If both know a request's key, the heir's entry stays.
+   * the same services.
    *
    * @param merge combines the heir's state (the first argument) with that of the leaving process
    * @throws IllegalArgumentException if these aren't two processes in this snapshot, or if both
    *     have the same key in a map or for a timer; combine those first, with {@link
-   *     #withKeyedState} or {@link #withTimers}
+   *     #withKeyedState} or {@link #withTimers}. Nor may both know the key of a request, unless
+   *     both have answered the same message
    */
   GlobalSnapshot<S, M> without(String leaving, String heir, BinaryOperator<S> merge);
 
@@ -115,8 +116,9 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
    * replaced atomically, so a crash leaves either the old or the new snapshot.
    *
    * @throws IllegalStateException if edits have taken keys or timers from a process while messages
-   *     to it are in flight, because those messages may need them. An heir must have those of the
-   *     process whose messages it receives. Edit a snapshot without such messages instead
+   *     to it are in flight or it has unanswered requests, because those messages may need them. An
+   *     heir must have those of the process whose messages it receives. Edit a snapshot without
+   *     such messages instead
    * @throws IllegalArgumentException if the codec can't encode a state or a message, and read it
    *     back
    */

@@ -38,6 +38,7 @@ final class JsonTypes {
   private final Set<String> aliases = new HashSet<>();
   private final List<Enum<?>> constants = new ArrayList<>();
   private boolean hasMap;
+  private boolean namesSubtypes = true;
 
   private JsonTypes() {}
 
@@ -56,6 +57,11 @@ final class JsonTypes {
   /** Returns the constants of all enums that a value can contain. */
   List<Enum<?>> constants() {
     return constants;
+  }
+
+  /** Returns whether the JSON says which subtype each value has, or only implies it. */
+  boolean namesSubtypes() {
+    return namesSubtypes;
   }
 
   boolean hasMap() {
@@ -81,6 +87,7 @@ final class JsonTypes {
       if (!raw.isAnnotationPresent(JsonTypeInfo.class)) {
         throw refusal(path, raw, "needs @JsonTypeInfo(use = Id.NAME), to tell its subtypes apart");
       }
+      namesSubtypes &= raw.getAnnotation(JsonTypeInfo.class).use() != JsonTypeInfo.Id.DEDUCTION;
       for (Class<?> subtype : raw.getPermittedSubclasses()) {
         check(types.constructSpecializedType(type, subtype), subtype.getSimpleName());
       }

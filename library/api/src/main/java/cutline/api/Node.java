@@ -182,6 +182,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * first. They were made after the snapshot, so the services may have carried them out, but the
    * application no longer knows of them. A request leaves the list when the application makes it
    * again, or once the restore is older than the time for {@link NodeBuilder#keepReplies}.
+   *
+   * @return a future that fails with a {@link RefusedException} if the whole list didn't fit into a
+   *     quarter of the heap
    */
   public CompletableFuture<List<Request<M>>> forgotten() {
     return requests.read(access -> SavedRequests.forgotten(access, codec));

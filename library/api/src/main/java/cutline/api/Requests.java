@@ -128,9 +128,9 @@ final class Requests<S, M> {
                         request,
                         access -> {
                           access.accept(request, message, reply);
-                          return reply;
+                          return true;
                         })
-                    .thenCompose(Function.identity()));
+                    .thenCompose(accepted -> reply));
     Runnable expire = () -> promise.completeExceptionally(Adapters.noReply(key, timeout));
     Future<?> task = timer.schedule(() -> results.execute(expire), delay, TimeUnit.NANOSECONDS);
     var unused =

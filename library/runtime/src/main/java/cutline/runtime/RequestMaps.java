@@ -21,6 +21,12 @@ public final class RequestMaps {
   /** The requests to services that a restore has undone, by the service, a space and the id. */
   public static final String FORGOTTEN = RESERVED + "forgotten";
 
+  /** The key of an entry in {@link #FORGOTTEN} that stands for those that had no room. */
+  public static final String MORE_FORGOTTEN = "...";
+
+  /** The most heap that requests and replies may take, and so may the forgotten requests. */
+  public static final long MAX_HEAP = Runtime.getRuntime().maxMemory() / 4;
+
   /** Starts the name of each service's map, which has its unanswered requests, by id. */
   public static final String SERVICE = RESERVED + "to:";
 

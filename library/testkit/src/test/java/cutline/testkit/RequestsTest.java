@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -227,15 +228,13 @@ class RequestsTest {
   }
 
   @Test
-  void aSnapshotFromBeforeTheFirstServiceListsWhatItForgets() {
+  void aSnapshotThatCouldNotListWhatItForgetsIsRefused() {
     system = new TestSystem<>(CODEC);
     a = system.add("A", Desk::new);
     String before = a.snapshot().id();
     a.crash();
     a.service("bank", 1, MINUTE, this::bank).restart();
-    ask("ann", "pay");
-    a.restore(before);
-    assertThat(forgotten()).containsExactly("ann pay");
+    assertThatThrownBy(() -> a.restore(before)).hasMessageContaining("before A had a service");
   }
 
   /** Restores go backward and forward, so the history is a tree. */
@@ -308,6 +307,19 @@ class RequestsTest {
     assertThat(ask("k", "pay!")).isEqualTo("k pay! done");
     assertThat(new HashSet<>(attempts)).hasSize(1);
     assertThat(a.state()).isEqualTo(4);
+  }
+
+  @Test
+  void anEditThatWouldMisdirectAnAnswerIsRefused(@TempDir Path directory) {
+    ask("paid", "pay");
+    var _ = b.request("paid", "now", MINUTE);
+    assertThatThrownBy(() -> a.snapshot().without("B", "A", Integer::sum))
+        .hasMessageContaining("B and A both have the request 'paid'");
+    failing.add("all");
+    a.run((_, context) -> context.request("bank", "k", "k"));
+    var moved = a.snapshot().withKeyedState("A", "answers", Integer.class, Map.of());
+    assertThatThrownBy(() -> moved.save(directory.resolve("snapshot")))
+        .hasMessageContaining("it has unanswered requests");
   }
 
   @Test

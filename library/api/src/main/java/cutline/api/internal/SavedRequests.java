@@ -3,6 +3,7 @@ package cutline.api.internal;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.api.Codec;
+import cutline.api.RefusedException;
 import cutline.api.Request;
 import cutline.runtime.RequestMaps;
 import cutline.runtime.encoding.Untrusted;
@@ -13,7 +14,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,20 +31,26 @@ public final class SavedRequests {
   /** See {@link cutline.api.Node#forgotten}. */
   public static <M> List<Request<M>> forgotten(NodeAccess<?, M> access, Codec<?, M> codec) {
     List<Request<M>> all = new ArrayList<>();
-    access
-        .keyedState(RequestMaps.FORGOTTEN, SavedRequest.class)
-        .forEach((key, saved) -> {
-          String[] parts = key.split(" ", 2);
-          all.add(request(access.name(), parts[0], parts[1], saved, codec));
-        });
+    Map<String, SavedRequest> listed = access.keyedState(RequestMaps.FORGOTTEN, SavedRequest.class);
+    if (listed.containsKey(RequestMaps.MORE_FORGOTTEN)) {
+      throw new RefusedException(
+          RefusedException.Reason.FAILED,
+          ("the requests that %s has forgotten don't fit into a quarter of its heap: give it a"
+                  + " larger heap (-Xmx), and restore the same snapshot again")
+              .formatted(access.name()));
+    }
+    listed.forEach((key, saved) -> {
+      String[] parts = key.split(" ", 2);
+      all.add(request(access.name(), parts[0], parts[1], saved, codec));
+    });
     return oldestFirst(all);
   }
 
   static <M> List<Request<M>> unanswered(String node, EncodedMaps maps, Codec<?, M> codec) {
     List<Request<M>> all = new ArrayList<>();
     for (String map : maps.names()) {
-      boolean isService = map.startsWith(RequestMaps.SERVICE);
-      if (isService || map.equals(RequestMaps.CLIENTS)) {
+      if (isUnanswered(map)) {
+        boolean isService = map.startsWith(RequestMaps.SERVICE);
         String service = isService ? map.substring(RequestMaps.SERVICE.length()) : null;
         maps.entries(map)
             .forEach((key, bytes) ->
@@ -50,6 +59,45 @@ public final class SavedRequests {
       }
     }
     return oldestFirst(all);
+  }
+
+  static boolean isUnanswered(String map) {
+    return map.startsWith(RequestMaps.SERVICE) || map.equals(RequestMaps.CLIENTS);
+  }
+
+  /**
+   * Each node has its own keys, so an heir may inherit one that it already knows. That is harmless
+   * only if both have answered the same message. Otherwise, a client could get another's reply, or
+   * an answer could be missing.
+   */
+  static void requireNoClash(String leaving, EncodedMaps theirs, String heir, EncodedMaps own) {
+    Map<String, SavedRequest> known = byKey(own);
+    byKey(theirs)
+        .forEach((key, inherited) -> {
+          SavedRequest other = known.get(key);
+          if (other != null
+              && (other.getEndedAt() == 0
+                  || inherited.getEndedAt() == 0
+                  || !other.getHash().equals(inherited.getHash()))) {
+            throw new IllegalArgumentException(
+                ("%s and %s both have the request '%s': choose another heir, or take a snapshot"
+                        + " after it has been answered and its reply has expired")
+                    .formatted(leaving, heir, Untrusted.line(key.strip())));
+          }
+        });
+  }
+
+  /** Returns the requests and replies, each under its service, if any, a space and its key. */
+  private static Map<String, SavedRequest> byKey(EncodedMaps maps) {
+    Map<String, SavedRequest> all = new TreeMap<>();
+    for (String map : maps.names()) {
+      if (isUnanswered(map) || map.equals(RequestMaps.REPLIES)) {
+        int start =
+            map.startsWith(RequestMaps.SERVICE) ? RequestMaps.SERVICE.length() : map.length();
+        maps.entries(map).forEach((key, bytes) -> all.put(key.substring(start), parse(bytes)));
+      }
+    }
+    return all;
   }
 
   private static <M> List<Request<M>> oldestFirst(List<Request<M>> requests) {

@@ -191,6 +191,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
       throw new IllegalArgumentException(
           "%s and %s must both be in %s".formatted(leaving, heir, states.keySet()));
     }
+    SavedRequests.requireNoClash(leaving, mapsOf(leaving), heir, mapsOf(heir));
     SortedMap<String, ByteString> inherited = mapsOf(heir).entries();
     for (Map.Entry<String, ByteString> entry : mapsOf(leaving).entries().entrySet()) {
       if (inherited.putIfAbsent(entry.getKey(), entry.getValue()) != null
@@ -234,8 +235,10 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
         : "entry '%s'".formatted(entry);
   }
 
+  /** An unanswered request counts, because its answer or its reply is still to come. */
   private boolean awaitsMessages(String process) {
-    return inFlight().stream().anyMatch(each -> each.to().equals(process));
+    return inFlight().stream().anyMatch(each -> each.to().equals(process))
+        || mapsOf(process).names().stream().anyMatch(SavedRequests::isUnanswered);
   }
 
   /** A message goes to its old receiver, which would create a key again that has moved. */
@@ -251,8 +254,8 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     before.forEachKey(key -> {
       if (!keys.contains(key)) {
         throw new IllegalStateException(
-            ("messages to %s are in flight, but it would lack the %s: stop your own work,"
-                    + " repeat the snapshot until inFlight() is empty, and edit that one")
+            ("messages to %s are in flight, or it has unanswered requests, but it would lack the %s: stop your own work,"
+                    + " repeat the snapshot until inFlight() and unanswered() are empty, and edit that one")
                 .formatted(process, describe(key)));
       }
     });

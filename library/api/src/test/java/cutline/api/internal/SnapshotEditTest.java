@@ -62,7 +62,7 @@ class SnapshotEditTest {
     assertThatIllegalStateException()
         .isThrownBy(() -> snapshot.save(file))
         .withMessageContainingAll(reasons)
-        .withMessageContaining("until inFlight() is empty");
+        .withMessageContaining("until inFlight() and unanswered() are empty");
     assertThat(file).doesNotExist();
   }
 

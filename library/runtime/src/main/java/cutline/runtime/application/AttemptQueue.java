@@ -131,8 +131,10 @@ final class AttemptQueue {
   /** Any attempt may answer, even one that has timed out, so the request may be pausing. */
   void answered(Request request) {
     all.remove(request.id);
-    running.remove(request);
     pausing.remove(request);
+    if (running.remove(request) && request.failures > 0) {
+      request.interrupt.run(); // The answer may be an earlier attempt's.
+    }
   }
 
   void interruptAll() {

@@ -30,9 +30,6 @@ public final class ClientRequests<M> {
 
   private static final int MAX_CALLERS_PER_KEY = 100;
 
-  /** The most heap that requests and replies may take before new keys are refused. */
-  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 4;
-
   private record Unanswered<M>(long madeAt, List<CompletableFuture<M>> callers) {}
 
   private final NodeContext<?, M> context;
@@ -100,7 +97,8 @@ public final class ClientRequests<M> {
           Kind.BUSY,
           "%s has %,d requests without a reply (the maximum): try again later"
               .formatted(context.name(), requests.size()));
-    } else if (stored.heap(RequestMaps.CLIENTS) + stored.heap(RequestMaps.REPLIES) > MAX_BYTES) {
+    } else if (stored.heap(RequestMaps.CLIENTS) + stored.heap(RequestMaps.REPLIES)
+        > RequestMaps.MAX_HEAP) {
       throw new EngineRefusedException(
           Kind.BUSY,
           ("the requests and %,d replies that %s keeps fill a quarter of its heap: give it a larger"
@@ -129,15 +127,12 @@ public final class ClientRequests<M> {
     if (request == null) {
       return;
     }
-    // An heir may have inherited a reply to a key that it is still working on.
     SavedRequest first =
-        replies.getOrDefault(
-            key,
-            SavedRequest.newBuilder()
-                .setMessage(encoded)
-                .setHash(request.getHash())
-                .setEndedAt(userCode.time(context.step().now()))
-                .build());
+        SavedRequest.newBuilder()
+            .setMessage(encoded)
+            .setHash(request.getHash())
+            .setEndedAt(userCode.time(context.step().now()))
+            .build();
     M decoded = decode(key, first); // A copy, because the application may still modify its own.
     requests.remove(key);
     replies.put(key, first);

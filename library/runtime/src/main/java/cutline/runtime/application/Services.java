@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** All services of a process. Calling them starts new work, so they wait whenever timers do. */
-public final class Services<M> {
+final class Services<M> {
 
   private final NodeContext<?, M> context;
   private final RequestEntries stored;
@@ -47,10 +47,6 @@ public final class Services<M> {
                     .formatted(context.name(), name)));
       }
     }
-  }
-
-  public boolean isEmpty() {
-    return all.isEmpty();
   }
 
   @Nullable ServiceCalls<M> find(String name) {

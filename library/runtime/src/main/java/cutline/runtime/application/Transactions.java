@@ -7,7 +7,6 @@ import cutline.runtime.RequestMaps;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.keyed.KeyedMaps;
 import cutline.runtime.keyed.KeyedState;
-import cutline.runtime.listener.Warning;
 import cutline.runtime.process.CallGuard;
 import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
@@ -66,7 +65,6 @@ public final class Transactions<S, M> {
     // state must leave the store as it was, and must not fence a process that can.
     if (keyed.finishRestore(userCode.time(context.step().now()))) {
       poison.restoreTimers(keyed);
-      warnIfUnlisted(keyed);
     }
     poison.expireRequests();
     clients.load();
@@ -78,17 +76,6 @@ public final class Transactions<S, M> {
         List.of(
             new Expiry(userCode, keyed.requests(), maps, pause, RequestMaps.REPLIES),
             new Expiry(userCode, keyed.requests(), maps, pause, RequestMaps.FORGOTTEN));
-  }
-
-  private void warnIfUnlisted(KeyedState keyed) {
-    if (keyed.requests().isForgottenFull()) {
-      context.warn(
-          new Warning(
-              Warning.Kind.SNAPSHOT_EXPIRED,
-              ("%s can't list all requests that the restore has forgotten in an eighth of its heap:"
-                      + " give it a larger heap (-Xmx), and restore the same snapshot again")
-                  .formatted(context.name())));
-    }
   }
 
   public UserCode<S, M> userCode() {
@@ -117,10 +104,6 @@ public final class Transactions<S, M> {
 
   public CommittedEventReporter<S, M> events() {
     return events;
-  }
-
-  public boolean hasServices() {
-    return !services.isEmpty();
   }
 
   /** Handles a client's request in the current transaction. {@code caller} gets the reply. */

@@ -52,9 +52,9 @@ final class BackPressure implements Pressure {
 
   /**
    * Returns 1 if this channel is full, 2 if the peer's replies fill a channel, and so on; 0 if
-   * there is no pressure. We ignore a distance that is longer than any path in the system.
-   * Otherwise, processes in a cycle could keep passing a report around after the channel has
-   * drained.
+   * there is no pressure. We ignore a distance that is longer than any path through the system to a
+   * service. Otherwise, processes in a cycle could keep passing a report around after the channel
+   * has drained.
    */
   @Override
   public int distance(long now) {

@@ -18,10 +18,12 @@ final class Cell {
    */
   private static final int OVERHEAD = 32;
 
-  // The array starts with a byte of flags, and two for the length of the key in UTF-8.
-  private static final int HAS_VALUE = 1;
-  private static final int IS_UNSAVED = 2;
-  static final int KEY_START = 3;
+  // The array starts with two bytes of flags and the cut's mark, and two for the length of the key
+  // in UTF-8. With compact headers, one more field would make the cell half as large again.
+  private static final int HAS_VALUE = 0x80;
+  private static final int IS_UNSAVED = 0x40;
+  static final int MAX_MARK = 0x3FFF;
+  static final int KEY_START = 4;
 
   private static final byte[] FORGOTTEN = new byte[KEY_START];
 
@@ -30,15 +32,12 @@ final class Cell {
   /** The number of the segment that has the value; see {@link Segments}. */
   private int segment;
 
-  /** The last cut for which the old value has been kept; see {@link Cuts}. */
-  private int keptFor;
-
   /** {@code value} is {@code null} for a removal, or for an entry that didn't exist. */
   Cell(String key, byte @Nullable [] value) {
     byte[] text = key.getBytes(UTF_8);
     data = new byte[KEY_START + text.length + (value == null ? 0 : value.length)];
-    data[1] = (byte) (text.length >> Byte.SIZE);
-    data[2] = (byte) text.length;
+    data[2] = (byte) (text.length >> Byte.SIZE);
+    data[3] = (byte) text.length;
     System.arraycopy(text, 0, data, KEY_START, text.length);
     setValue(value);
   }
@@ -49,7 +48,11 @@ final class Cell {
   }
 
   int valueStart() {
-    return KEY_START + (Byte.toUnsignedInt(data[1]) << Byte.SIZE | Byte.toUnsignedInt(data[2]));
+    return KEY_START + twoBytes(2);
+  }
+
+  private int twoBytes(int offset) {
+    return Byte.toUnsignedInt(data[offset]) << Byte.SIZE | Byte.toUnsignedInt(data[offset + 1]);
   }
 
   String key() {
@@ -130,12 +133,14 @@ final class Cell {
     this.segment = segment;
   }
 
+  /** Returns the mark of the last cut for which the old value has been kept; see {@link Cuts}. */
   int keptFor() {
-    return keptFor;
+    return twoBytes(0) & MAX_MARK;
   }
 
-  void setKeptFor(int cut) {
-    keptFor = cut;
+  void setKeptFor(int mark) {
+    data[0] = (byte) ((data[0] & (HAS_VALUE | IS_UNSAVED)) | mark >> Byte.SIZE);
+    data[1] = (byte) mark;
   }
 
   /** Returns how much of the log the entry, or its removal, counts for. */

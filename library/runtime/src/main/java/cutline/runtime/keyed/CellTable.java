@@ -11,7 +11,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class CellTable {
 
-  private static final int MIN_CAPACITY = 16;
+  /**
+   * Each capacity is this much below a power of two. G1 gives a large array whole regions, so with
+   * its header, an array of exactly that size could take twice the heap.
+   */
+  private static final int HEADER = 8;
+
+  private static final int MIN_CAPACITY = 16 - HEADER;
   private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
 
   /** Keeps a client from choosing keys that collide. Nothing but the speed depends on it. */
@@ -51,7 +57,7 @@ final class CellTable {
   void add(String key, Cell cell) {
     size++;
     if (size > cells.length / 4 * 3) {
-      resize(2 * cells.length);
+      resize(2 * cells.length + HEADER);
     }
     lastKey = key;
     lastCell = cell;
@@ -65,7 +71,7 @@ final class CellTable {
     int free = slot(key);
     // Moves back each of the following cells that has had to pass the slot that is now free.
     for (int slot = wrap(free + 1); hashes[slot] != 0; slot = wrap(slot + 1)) {
-      if (wrap(slot - hashes[slot]) >= wrap(slot - free)) {
+      if (wrap(slot - home(hashes[slot])) >= wrap(slot - free)) {
         hashes[free] = hashes[slot];
         cells[free] = cells[slot];
         free = slot;
@@ -75,7 +81,7 @@ final class CellTable {
     cells[free] = null;
     size--;
     if (size < cells.length / 8 && cells.length > MIN_CAPACITY) {
-      resize(cells.length / 2);
+      resize((cells.length - HEADER) / 2);
     }
   }
 
@@ -87,7 +93,7 @@ final class CellTable {
   /** Returns the key's slot, or a free one. */
   private int slot(String key) {
     int hash = hash(key);
-    int slot = wrap(hash);
+    int slot = home(hash);
     while (hashes[slot] != 0
         && (hashes[slot] != hash || Objects.requireNonNull(cells[slot]).compareKey(key) != 0)) {
       slot = wrap(slot + 1);
@@ -96,7 +102,7 @@ final class CellTable {
   }
 
   private void place(int hash, @Nullable Cell cell) {
-    int slot = wrap(hash);
+    int slot = home(hash);
     while (hashes[slot] != 0) {
       slot = wrap(slot + 1);
     }
@@ -116,8 +122,14 @@ final class CellTable {
     }
   }
 
+  /** Returns the slot at which the search for a hash starts. */
+  private int home(int hash) {
+    return (int) ((long) (hash & Integer.MAX_VALUE) * cells.length >>> 31);
+  }
+
+  /** Takes a slot that is at most one round off. */
   private int wrap(int slot) {
-    return slot & (cells.length - 1);
+    return slot < 0 ? slot + cells.length : slot < cells.length ? slot : slot - cells.length;
   }
 
   /** Mixes in four characters at a time, by folding a 128-bit product. The result is never 0. */

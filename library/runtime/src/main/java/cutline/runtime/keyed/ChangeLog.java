@@ -3,6 +3,7 @@ package cutline.runtime.keyed;
 import static cutline.runtime.Invariant.check;
 
 import com.google.protobuf.ByteString;
+import cutline.runtime.RequestMaps;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.process.BufferedStore;
@@ -65,6 +66,7 @@ final class ChangeLog {
           }
         });
     savedLiveBytes = liveBytes;
+    segments.trim();
   }
 
   private void load(long number, byte[] chunk) throws MalformedException {
@@ -205,11 +207,13 @@ final class ChangeLog {
     store.deletePrefix(StoreKey.KEYED.key());
     EntryWriter writer = new EntryWriter();
     long number = 1;
+    boolean hasRequests = false;
     EntryReader reader = new EntryReader(entries);
     for (KeyedEntry entry = reader.next(); entry != null; entry = reader.next()) {
       String[] parts = entry.getKey().split(" ", 2);
       String key = KeyedState.key(parts[0], parts.length == 2 ? parts[1] : "");
       Cell cell = new Cell(key, KeyedState.requireFit(key, entry.getValue().toByteArray()));
+      hasRequests |= RequestMaps.isReserved(key);
       while (!writer.add(cell)) {
         store.put(key(number++), writer.take());
         store.commitIfLarge();
@@ -217,6 +221,9 @@ final class ChangeLog {
     }
     if (!writer.isEmpty()) {
       store.put(key(number), writer.take());
+    }
+    if (hasRequests) {
+      store.put(StoreKey.NEEDS_0_2_0, new byte[0]);
     }
   }
 

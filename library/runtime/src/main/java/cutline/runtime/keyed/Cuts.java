@@ -10,6 +10,7 @@ import cutline.runtime.store.StoreKey;
 import cutline.runtime.wire.KeyedEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,8 +89,11 @@ public final class Cuts {
   /** The snapshot that this process has promised to restore, if any. Its cut is never dropped. */
   private @Nullable SnapshotId pinned;
 
-  /** Counts the cuts. A cell with this number has its old value in the newest one. */
-  private int generation = 1;
+  /** Counts the cuts, in a cycle. A cell with this mark has its old value in the newest one. */
+  private int mark = 1;
+
+  /** Lists the current cells, once they are loaded. */
+  private Supplier<Cell[]> cells = () -> new Cell[0];
 
   /** The keys that have no cell to say so, because they have been removed since the newest cut. */
   private KeyDigests removed = new KeyDigests();
@@ -133,6 +138,7 @@ public final class Cuts {
    * #keep}.
    */
   void resume(ChangeLog entries) throws Store.StoreException {
+    cells = entries::cells;
     if (!cuts.isEmpty()) {
       read(
           cuts.lastKey(),
@@ -156,7 +162,10 @@ public final class Cuts {
 
   private void add(Cut cut) {
     put(cuts.isEmpty() ? 1 : cuts.lastKey() + 1, cut);
-    generation++;
+    if (++mark > Cell.MAX_MARK) {
+      mark = 1;
+      Arrays.stream(cells.get()).forEach(cell -> cell.setKeptFor(0));
+    }
     removed = new KeyDigests();
     keptCount = 0;
   }
@@ -192,10 +201,6 @@ public final class Cuts {
     return List.of();
   }
 
-  List<Long> all() {
-    return List.copyOf(cuts.keySet());
-  }
-
   /** Keeps this cut while its snapshot might be restored. {@code null} ends that. */
   public void pin(@Nullable SnapshotId id) {
     pinned = id;
@@ -208,7 +213,7 @@ public final class Cuts {
    * @param old {@code null} if the entry doesn't exist
    */
   void keep(String key, @Nullable Cell old) {
-    if (!cuts.isEmpty() && (old == null ? !removed.contains(key) : old.keptFor() != generation)) {
+    if (!cuts.isEmpty() && (old == null ? !removed.contains(key) : old.keptFor() != mark)) {
       keptCount++;
       append(cuts.lastKey(), key, old == null ? new Cell(key, null) : old);
     }
@@ -225,7 +230,7 @@ public final class Cuts {
   /** Remembers that the newest cut has a key's old value. A removed entry has no {@code cell}. */
   void markKept(String key, @Nullable Cell cell) {
     if (cell != null) {
-      cell.setKeptFor(generation);
+      cell.setKeptFor(mark);
     } else if (!cuts.isEmpty()) {
       removed.add(key);
     }
@@ -307,14 +312,9 @@ public final class Cuts {
   /** Adds a divider if one is due. {@code entries} is the current number of entries. */
   void limitSurplus(int entries) {
     if (keptCount > entries + MAX_SURPLUS) {
-      addDivider();
+      add(new Cut(NO_SNAPSHOT + cuts.lastKey(), Use.DIVIDER));
+      dropOldest();
     }
-  }
-
-  /** Adds a cut that belongs to no snapshot. */
-  public void addDivider() {
-    add(new Cut(NO_SNAPSHOT + (cuts.isEmpty() ? 0 : cuts.lastKey()), Use.DIVIDER));
-    dropOldest();
   }
 
   /**

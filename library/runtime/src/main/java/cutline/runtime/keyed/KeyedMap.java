@@ -36,6 +36,10 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
 
   private final boolean isReversed;
 
+  // A put usually follows a get of the same key. With the same string, it needn't be hashed again.
+  private Object lastKey = this;
+  private String lastWhole = "";
+
   KeyedMap(KeyedMaps maps, String name, Class<V> type) {
     this(maps, name, type, "", null, false);
   }
@@ -59,8 +63,13 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
    * Returns the <i>whole key</i>, which {@link KeyedState} uses: the map's name, a space, and the
    * key.
    */
+  @SuppressWarnings("ReferenceEquality") // Comparing references is only a shortcut.
   private String whole(Object key) {
-    return name + " " + key;
+    if (key != lastKey) {
+      lastKey = key;
+      lastWhole = name + " " + key;
+    }
+    return lastWhole;
   }
 
   private boolean isInRange(@Nullable Object key) {

@@ -406,9 +406,8 @@ public final class KeyedState {
     while (wanted.getFirst().isEmpty() && entries.size() > 0) {
       rollBack(Objects.requireNonNull(sorted.ceiling("")), null);
     }
-    List<Long> since = cuts.since(wanted.getFirst());
-    Set<Long> withNotes = new TreeSet<>(wanted.getFirst().isEmpty() ? cuts.all() : List.of());
-    for (long cut : since.reversed()) {
+    Set<Long> withNotes = new TreeSet<>();
+    for (long cut : cuts.since(wanted.getFirst()).reversed()) {
       // Entries that shrink go first, so that memory never has to hold more than at either cut.
       undo(cut, true, withNotes, time);
       undo(cut, false, withNotes, time);

@@ -41,9 +41,7 @@ public final class RequestEntries {
   private static final String NOTE = RequestMaps.FORGOTTEN + "? ";
 
   /** The heap that an entry takes besides its key and its value. */
-  private static final int OVERHEAD = 80;
-
-  private static final long MAX_FORGOTTEN_BYTES = Runtime.getRuntime().maxMemory() / 8;
+  private static final int OVERHEAD = 70;
 
   private final BufferedStore store;
   private final Cuts cuts;
@@ -126,16 +124,17 @@ public final class RequestEntries {
             for (KeyedEntry entry = old.next(); entry != null; entry = old.next()) {
               store.progress().advance();
               String key = isNote(entry) ? entry.getKey().substring(NOTE.length()) : null;
-              if (key != null && entries.get(key) == null && !isForgottenFull()) {
-                writer.write(forgottenKey(key), forgottenAt(time, entry));
+              if (key != null && entries.get(key) == null) {
+                boolean hasRoom = heap(RequestMaps.FORGOTTEN) < RequestMaps.MAX_HEAP;
+                writer.write(
+                    hasRoom
+                        ? forgottenKey(key)
+                        : RequestMaps.FORGOTTEN + " " + RequestMaps.MORE_FORGOTTEN,
+                    forgottenAt(time, entry));
               }
             }
           });
     }
-  }
-
-  public boolean isForgottenFull() {
-    return heap(RequestMaps.FORGOTTEN) >= MAX_FORGOTTEN_BYTES;
   }
 
   /** Returns roughly how many bytes of heap a map takes. */

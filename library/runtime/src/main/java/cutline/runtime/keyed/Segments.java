@@ -63,6 +63,15 @@ final class Segments {
     }
   }
 
+  /** Frees the slots of the cells that have been written again since. */
+  void trim() {
+    for (int i = 0; i < segments.size(); i++) {
+      int number = oldest + i;
+      segments.get(i).cells.removeIf(cell -> cell.segment() != number);
+      segments.get(i).cells.trimToSize();
+    }
+  }
+
   private void grow(int more) {
     segments.getLast().bytes += more;
     bytes += more;

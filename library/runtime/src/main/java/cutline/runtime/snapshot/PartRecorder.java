@@ -343,6 +343,10 @@ public final class PartRecorder<S, M> {
     } else if (part.hasOldMembers) {
       return "snapshot %s was taken before the system of %s consisted of %s: take a new one"
           .formatted(id, context.name(), String.join(", ", context.topology().names()));
+    } else if (!part.hasEntries && userCode.hasServices()) {
+      // The part has no cut, so a restore couldn't list the requests that it forgets.
+      return "snapshot %s was taken before %s had a service: take a new one"
+          .formatted(id, context.name());
     } else if (!part.state.isFinished()) {
       return "%s has not finished its part of snapshot %s".formatted(context.name(), id);
     }

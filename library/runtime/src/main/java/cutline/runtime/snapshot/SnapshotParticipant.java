@@ -75,7 +75,6 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   private final UserCode<S, M> userCode;
   private final KeyedState keyed;
   private final Cuts cuts;
-  private final boolean hasServices;
   private final SnapshotMachine<ArrivedMessage<M>> machine;
   private final PartRecorder<S, M> recorder;
   private final UndeliveredMessages<M> undelivered;
@@ -109,7 +108,6 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     this.userCode = transactions.userCode();
     this.keyed = keyed;
     this.cuts = keyed.cuts();
-    this.hasServices = transactions.hasServices();
     this.machine =
         new SnapshotMachine<>(
             context.topology(),
@@ -128,9 +126,6 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
         .filter(id -> !machine.isFinished(id))
         .forEach(this::expectDecision);
     recorder.load(machine);
-    if (hasServices && cuts.isEmpty() && !recorder.ids().isEmpty()) {
-      cuts.addDivider(); // A restore of those snapshots needs the notes of the coming requests.
-    }
     cuts.update(recorder::useOfCut);
   }
 
@@ -258,7 +253,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   @Override
   public void recordState(SnapshotId id) {
     S state = userCode.capture();
-    recorder.begin(id, userCode.encodeState(state), keyed.cut(id, hasServices));
+    recorder.begin(id, userCode.encodeState(state), keyed.cut(id, userCode.hasServices()));
     saved.recordingChanged(id);
     events.stateRecorded(id, state);
     undelivered.record(id, recorder::record);

@@ -72,10 +72,10 @@ class CellIndexesTest {
     CellTable known = new CellTable(1);
     CellTable secret = new CellTable(2);
 
-    List<String> chosen = keys.stream().filter(key -> (known.hash(key) & 127) == 0).toList();
+    List<String> chosen = keys.stream().filter(key -> (known.hash(key) >> 24 & 127) == 0).toList();
 
     assertThat(chosen).hasSizeBetween(64, 256);
-    assertThat(chosen.stream().map(key -> secret.hash(key) & 127).distinct())
+    assertThat(chosen.stream().map(key -> secret.hash(key) >> 24 & 127).distinct())
         .hasSizeGreaterThan(40);
   }
 }

@@ -97,6 +97,18 @@ class KeyedCutsTest {
             key -> assertThat(requireNonNull(keyed.get("book " + key))[0]).isEqualTo((byte) value));
   }
 
+  /** A cell has only a few bits to say for which cut it has kept its old value. */
+  @Test
+  void anOldValueIsKeptWhenTheMarksHaveGoneRound() throws Exception {
+    set(1, 1);
+    cut(1);
+    set(1, 2);
+    cut(Cell.MAX_MARK);
+    set(1, 3);
+    restore(new SnapshotId("A", 1, cuts), true);
+    assertThat(keyed.get("book 1")).containsExactly(2);
+  }
+
   @Test
   void loadingReportsProgressForEachEntry() throws Exception {
     overwriteAll(1);

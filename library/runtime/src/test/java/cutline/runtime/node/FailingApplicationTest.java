@@ -422,10 +422,10 @@ class FailingApplicationTest {
 
   /** Otherwise, the processes of a cycle would keep each other waiting forever. */
   @Test
-  void backPressureThatHasPassedEveryProcessIsIgnored() {
+  void backPressureThatHasPassedEveryProcessAndAServiceIsIgnored() {
     NodeUnderTest a = NodeUnderTest.named("A");
     PlayedPeer.connected(a, "C")
-        .says(acknowledgement(Acknowledgement.newBuilder().setFullChannelDistance(3)));
+        .says(acknowledgement(Acknowledgement.newBuilder().setFullChannelDistance(4)));
     assertThat(a.pay("C", 1)).isEmpty();
   }
 
