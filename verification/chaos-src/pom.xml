@@ -16,6 +16,8 @@
 
   <properties>
     <program.phase>package</program.phase>
+    <!-- The examples are written for readers, and have their own build. -->
+    <lint.options>-XepExcludedPaths:.*/(target/generated-|examples/orders/).*</lint.options>
   </properties>
 
   <dependencies>
@@ -58,6 +60,26 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <!-- RequestsIT runs the example's own sources. -->
+                  <compileSourceRoots>
+                    <root>${project.basedir}/src/test/java</root>
+                    <root>${maven.multiModuleProjectDirectory}/examples/orders/src/main/java</root>
+                  </compileSourceRoots>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>
