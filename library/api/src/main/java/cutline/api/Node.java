@@ -183,8 +183,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * application no longer knows of them. A request leaves the list when the application makes it
    * again, or once the restore is older than the time for {@link NodeBuilder#keepReplies}.
    *
-   * @return a future that fails with a {@link RefusedException} if the whole list didn't fit into a
-   *     quarter of the heap
+   * @return a future that fails with a {@link RefusedException} if the whole list didn't fit into
+   *     an eighth of the heap
    */
   public CompletableFuture<List<Request<M>>> forgotten() {
     return requests.read(access -> SavedRequests.forgotten(access, codec));

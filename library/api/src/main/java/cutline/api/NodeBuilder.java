@@ -174,7 +174,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   private void standBy() {
-    var unused = WarmUp.run(Objects.requireNonNull(codec));
+    Codec<S, M> chosen = Objects.requireNonNull(codec);
+    Thread.ofPlatform().name("warm-up").daemon().start(() -> WarmUp.run(chosen));
     Node.LOG.log(Level.INFO, name + " is owned by another process, so this one stands by");
   }
 
@@ -185,8 +186,8 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * the owner is closed, has stopped, {@linkplain #hangTimeout hangs}, has sent no heartbeat for
    * five seconds, or has lost its session with the {@linkplain #store(DataSource) database}, which
    * this setting requires. A waiting process neither listens on its port nor reads the state. To
-   * take over sooner, it first warms up its JVM, with two toy nodes that talk over the loopback
-   * interface for a moment.
+   * take over sooner, it warms up its JVM, with two toy nodes that talk over the loopback interface
+   * for a moment.
    */
   public NodeBuilder<S, M, A> standby() {
     isStandby = true;

@@ -2,6 +2,7 @@ package cutline.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.google.protobuf.Struct;
@@ -93,6 +94,16 @@ class CanonicalFormTest {
                     new Any(null, null, null, null, new Meal(Set.of())))
                 .map(each -> form(Any.class, each)))
         .doesNotHaveDuplicates();
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION)
+  sealed interface Deduced {}
+
+  record Cancel(@Nullable String reason) implements Deduced {}
+
+  @Test
+  void subtypesWithoutNamesAreRefused() {
+    assertThatThrownBy(() -> form(Deduced.class, new Cancel(null))).hasMessageContaining("Id.NAME");
   }
 
   record Frozen(Item item, Thread.State state, Instant time, double rate, List<String> lines) {}

@@ -105,7 +105,15 @@ class JsonStreamsTest {
     T value = sample.generator().apply(random);
     Object written = outcome(() -> fresh.encodeValue(value, sample.type()));
     assertThat(outcome(() -> reusing.encodeValue(value, sample.type()))).isEqualTo(written);
+    if (written instanceof byte[] own) {
+      assertThat(outcome(() -> trusting(reusing).decodeValue(own, sample.type())))
+          .isEqualTo(outcome(() -> trusting(fresh).decodeValue(own, sample.type())));
+    }
     return written instanceof byte[] bytes ? bytes : DAMAGE.clone();
+  }
+
+  private static Codec<Long, Long> trusting(Codec<Long, Long> codec) {
+    return ((Rewriting<Long, Long>) codec).forOwnBytes();
   }
 
   private static byte[] damage(byte[] bytes, Random random) {

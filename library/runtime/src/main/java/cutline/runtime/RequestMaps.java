@@ -24,9 +24,6 @@ public final class RequestMaps {
   /** The key of an entry in {@link #FORGOTTEN} that stands for those that had no room. */
   public static final String MORE_FORGOTTEN = "...";
 
-  /** The most heap that requests and replies may take, and so may the forgotten requests. */
-  public static final long MAX_HEAP = Runtime.getRuntime().maxMemory() / 4;
-
   /** Starts the name of each service's map, which has its unanswered requests, by id. */
   public static final String SERVICE = RESERVED + "to:";
 
@@ -59,5 +56,13 @@ public final class RequestMaps {
               .formatted(message.length, MAX_BYTES));
     }
     return message;
+  }
+
+  /** Explains {@link #MORE_FORGOTTEN} to an operator. */
+  public static String whyUnlisted(String process) {
+    return ("the requests that %s has forgotten don't fit into an eighth of its heap. To list them,"
+            + " give it a larger heap (-Xmx), and restore the same snapshot again, which also undoes"
+            + " all work since the last restore")
+        .formatted(process);
   }
 }

@@ -13,6 +13,7 @@ import cutline.api.KeyReusedException;
 import cutline.api.OutcomeUnknownException;
 import cutline.api.RefusedException;
 import cutline.api.Request;
+import cutline.runtime.RequestSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -234,6 +235,11 @@ class RequestsTest {
     String before = a.snapshot().id();
     a.crash();
     a.service("bank", 1, MINUTE, this::bank).restart();
+    assertThatThrownBy(() -> a.restore(before)).hasMessageContaining("before A had a service");
+    ask("ann", "pay");
+    a.crash();
+    a.settings = RequestSettings.defaults();
+    a.restart();
     assertThatThrownBy(() -> a.restore(before)).hasMessageContaining("before A had a service");
   }
 

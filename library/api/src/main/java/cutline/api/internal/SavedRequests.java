@@ -34,10 +34,7 @@ public final class SavedRequests {
     Map<String, SavedRequest> listed = access.keyedState(RequestMaps.FORGOTTEN, SavedRequest.class);
     if (listed.containsKey(RequestMaps.MORE_FORGOTTEN)) {
       throw new RefusedException(
-          RefusedException.Reason.FAILED,
-          ("the requests that %s has forgotten don't fit into a quarter of its heap: give it a"
-                  + " larger heap (-Xmx), and restore the same snapshot again")
-              .formatted(access.name()));
+          RefusedException.Reason.FAILED, RequestMaps.whyUnlisted(access.name()));
     }
     listed.forEach((key, saved) -> {
       String[] parts = key.split(" ", 2);
@@ -67,8 +64,8 @@ public final class SavedRequests {
 
   /**
    * Each node has its own keys, so an heir may inherit one that it already knows. That is harmless
-   * only if both have answered the same message. Otherwise, a client could get another's reply, or
-   * an answer could be missing.
+   * only if both have given the same reply to the same message. Otherwise, a client could get
+   * another's reply, or an answer could be missing.
    */
   static void requireNoClash(String leaving, EncodedMaps theirs, String heir, EncodedMaps own) {
     Map<String, SavedRequest> known = byKey(own);
@@ -78,7 +75,8 @@ public final class SavedRequests {
           if (other != null
               && (other.getEndedAt() == 0
                   || inherited.getEndedAt() == 0
-                  || !other.getHash().equals(inherited.getHash()))) {
+                  || !other.getHash().equals(inherited.getHash())
+                  || !other.getMessage().equals(inherited.getMessage()))) {
             throw new IllegalArgumentException(
                 ("%s and %s both have the request '%s': choose another heir, or take a snapshot"
                         + " after it has been answered and its reply has expired")

@@ -30,6 +30,9 @@ public final class ClientRequests<M> {
 
   private static final int MAX_CALLERS_PER_KEY = 100;
 
+  /** The most heap that requests and replies may take before new keys are refused. */
+  private static final long MAX_HEAP = Runtime.getRuntime().maxMemory() / 4;
+
   private record Unanswered<M>(long madeAt, List<CompletableFuture<M>> callers) {}
 
   private final NodeContext<?, M> context;
@@ -97,8 +100,7 @@ public final class ClientRequests<M> {
           Kind.BUSY,
           "%s has %,d requests without a reply (the maximum): try again later"
               .formatted(context.name(), requests.size()));
-    } else if (stored.heap(RequestMaps.CLIENTS) + stored.heap(RequestMaps.REPLIES)
-        > RequestMaps.MAX_HEAP) {
+    } else if (stored.heap(RequestMaps.CLIENTS) + stored.heap(RequestMaps.REPLIES) > MAX_HEAP) {
       throw new EngineRefusedException(
           Kind.BUSY,
           ("the requests and %,d replies that %s keeps fill a quarter of its heap: give it a larger"

@@ -7,6 +7,7 @@ import cutline.runtime.RequestMaps;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.keyed.KeyedMaps;
 import cutline.runtime.keyed.KeyedState;
+import cutline.runtime.listener.Warning;
 import cutline.runtime.process.CallGuard;
 import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
@@ -65,6 +66,10 @@ public final class Transactions<S, M> {
     // state must leave the store as it was, and must not fence a process that can.
     if (keyed.finishRestore(userCode.time(context.step().now()))) {
       poison.restoreTimers(keyed);
+    }
+    if (keyed.requests().hasUnlisted()) {
+      context.warn(
+          new Warning(Warning.Kind.SNAPSHOT_EXPIRED, RequestMaps.whyUnlisted(context.name())));
     }
     poison.expireRequests();
     clients.load();

@@ -66,6 +66,7 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
   @SuppressWarnings("ReferenceEquality") // Comparing references is only a shortcut.
   private String whole(Object key) {
     if (key != lastKey) {
+      maps.guard().requireCall();
       lastKey = key;
       lastWhole = name + " " + key;
     }

@@ -41,7 +41,11 @@ public final class RequestEntries {
   private static final String NOTE = RequestMaps.FORGOTTEN + "? ";
 
   /** The heap that an entry takes besides its key and its value. */
-  private static final int OVERHEAD = 70;
+  private static final int OVERHEAD = 80;
+
+  private static final long MAX_FORGOTTEN_HEAP = Runtime.getRuntime().maxMemory() / 8;
+  private static final String MORE_FORGOTTEN =
+      RequestMaps.FORGOTTEN + " " + RequestMaps.MORE_FORGOTTEN;
 
   private final BufferedStore store;
   private final Cuts cuts;
@@ -52,12 +56,15 @@ public final class RequestEntries {
   private final Map<String, Long> heap = new TreeMap<>();
 
   private boolean hasMarkedStore;
+  private boolean hasCalledService;
 
-  RequestEntries(BufferedStore store, Cuts cuts, ChangeLog entries, KeyOrder sorted) {
+  RequestEntries(BufferedStore store, Cuts cuts, ChangeLog entries, KeyOrder sorted)
+      throws Store.StoreException {
     this.store = store;
     this.cuts = cuts;
     this.entries = entries;
     this.sorted = sorted;
+    hasCalledService = store.contains(StoreKey.HAS_CALLED_SERVICE.key());
   }
 
   /** Throws an {@link IllegalArgumentException} if the entry is corrupt. */
@@ -86,6 +93,10 @@ public final class RequestEntries {
       store.put(StoreKey.NEEDS_0_2_0, new byte[0]);
     }
     if (key.startsWith(RequestMaps.SERVICE)) {
+      if (!hasCalledService) {
+        hasCalledService = true;
+        store.put(StoreKey.HAS_CALLED_SERVICE.key(), new byte[0]);
+      }
       if (entries.get(forgottenKey(key)) == null) {
         cuts.note(NOTE + key, value);
       } else {
@@ -125,16 +136,23 @@ public final class RequestEntries {
               store.progress().advance();
               String key = isNote(entry) ? entry.getKey().substring(NOTE.length()) : null;
               if (key != null && entries.get(key) == null) {
-                boolean hasRoom = heap(RequestMaps.FORGOTTEN) < RequestMaps.MAX_HEAP;
+                boolean hasRoom = heap(RequestMaps.FORGOTTEN) < MAX_FORGOTTEN_HEAP;
                 writer.write(
-                    hasRoom
-                        ? forgottenKey(key)
-                        : RequestMaps.FORGOTTEN + " " + RequestMaps.MORE_FORGOTTEN,
-                    forgottenAt(time, entry));
+                    hasRoom ? forgottenKey(key) : MORE_FORGOTTEN, forgottenAt(time, entry));
               }
             }
           });
     }
+  }
+
+  /** Returns whether this process has ever made a request to a service, with any program. */
+  public boolean hasCalledService() {
+    return hasCalledService;
+  }
+
+  /** Returns whether the list of forgotten requests is incomplete. */
+  public boolean hasUnlisted() {
+    return entries.get(MORE_FORGOTTEN) != null;
   }
 
   /** Returns roughly how many bytes of heap a map takes. */

@@ -36,6 +36,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ public final class PartRecorder<S, M> {
 
   private final NodeContext<S, M> context;
   private final UserCode<S, M> userCode;
+  private final BooleanSupplier usesServices;
   private final Consumer<SnapshotId> onDrop;
   private final SnapshotLimits limits;
   private final BufferedStore store;
@@ -114,7 +116,9 @@ public final class PartRecorder<S, M> {
       NodeContext<S, M> context,
       UserCode<S, M> userCode,
       List<String> added,
+      BooleanSupplier usesServices,
       Consumer<SnapshotId> onDrop) {
+    this.usesServices = usesServices;
     this.onDrop = onDrop;
     this.userCode = userCode;
     this.added = added;
@@ -343,7 +347,7 @@ public final class PartRecorder<S, M> {
     } else if (part.hasOldMembers) {
       return "snapshot %s was taken before the system of %s consisted of %s: take a new one"
           .formatted(id, context.name(), String.join(", ", context.topology().names()));
-    } else if (!part.hasEntries && userCode.hasServices()) {
+    } else if (!part.hasEntries && usesServices.getAsBoolean()) {
       // The part has no cut, so a restore couldn't list the requests that it forgets.
       return "snapshot %s was taken before %s had a service: take a new one"
           .formatted(id, context.name());

@@ -117,7 +117,11 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             saved.load(local.lastSnapshot()));
     this.recorder =
         new PartRecorder<>(
-            context, userCode, local.membership().added(), transactions.undelivered()::forget);
+            context,
+            userCode,
+            local.membership().added(),
+            this::usesServices,
+            transactions.undelivered()::forget);
     this.undelivered = transactions.undelivered();
     if (pending != null && !pending.coordinator().equals(context.name())) {
       pin(pending.snapshot());
@@ -127,6 +131,11 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
         .forEach(this::expectDecision);
     recorder.load(machine);
     cuts.update(recorder::useOfCut);
+  }
+
+  /** A program that no longer has its services must still list what a restore forgets of them. */
+  private boolean usesServices() {
+    return userCode.hasServices() || keyed.requests().hasCalledService();
   }
 
   public SnapshotMachine<ArrivedMessage<M>> machine() {
@@ -253,7 +262,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   @Override
   public void recordState(SnapshotId id) {
     S state = userCode.capture();
-    recorder.begin(id, userCode.encodeState(state), keyed.cut(id, userCode.hasServices()));
+    recorder.begin(id, userCode.encodeState(state), keyed.cut(id, usesServices()));
     saved.recordingChanged(id);
     events.stateRecorded(id, state);
     undelivered.record(id, recorder::record);

@@ -37,6 +37,9 @@ public enum StoreKey {
   CUT("cut ", OnRestore.KEEP),
   /** The values that keyed entries had before they changed, by cut. */
   OLD_VALUES("old ", OnRestore.KEEP),
+  /** Marks a process that has made a request to a service, so that each snapshot needs a cut. */
+  HAS_CALLED_SERVICE("has called a service", OnRestore.KEEP),
+
   /** While a restore changes the keyed state: its snapshot; empty if that had no keyed entries. */
   ROLLBACK("rollback", OnRestore.REWRITE),
   /** The poison records of timers that have crashed or hung a process, by the timer's key. */
