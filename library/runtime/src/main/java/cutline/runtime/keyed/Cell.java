@@ -71,15 +71,35 @@ final class Cell {
     return length - other.length();
   }
 
+  /** Is like {@link #compareKey(String)} for a key in UTF-8, and faster if the keys start alike. */
+  int compareKey(byte[] other) {
+    int end = valueStart();
+    int at = Arrays.mismatch(data, KEY_START, end, other, 0, other.length);
+    return at < 0 || at == other.length || KEY_START + at == end
+        ? end - KEY_START - other.length
+        : rank(data[KEY_START + at]) - rank(other[at]);
+  }
+
+  /** Returns how many bytes this key and a different one have in common at their start. */
+  int commonPrefix(Cell other) {
+    return Arrays.mismatch(
+        data, KEY_START, valueStart(), other.data, KEY_START, other.valueStart());
+  }
+
   /** Returns four bytes of the key, as a number that sorts as the keys' strings do. */
   int keyDigit(int offset) {
     int digit = 0;
     for (int i = KEY_START + offset; i < KEY_START + offset + Integer.BYTES; i++) {
-      int next = i < valueStart() ? Byte.toUnsignedInt(data[i]) : -1;
-      // In a string, unlike in UTF-8, U+E000 to U+FFFF come after all other characters.
-      digit = digit << Byte.SIZE | (next == 0xEE || next == 0xEF ? next + 8 : next + 1);
+      digit = digit << Byte.SIZE | (i < valueStart() ? rank(data[i]) : 0);
     }
     return digit ^ Integer.MIN_VALUE;
+  }
+
+  /** Returns a number from 1 to 255 by which a byte of UTF-8 sorts as strings do. */
+  private static int rank(byte utf8) {
+    int value = Byte.toUnsignedInt(utf8);
+    // In a string, unlike in UTF-8, U+E000 to U+FFFF come after all other characters.
+    return value == 0xEE || value == 0xEF ? value + 8 : value + 1;
   }
 
   /** Returns false once the entry is removed. If its key is put again, it gets a new cell. */

@@ -1,8 +1,9 @@
 package cutline.runtime.keyed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import cutline.runtime.Progress;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -17,11 +18,27 @@ final class KeyOrder {
 
   private static final int MAX_BLOCK = 64;
 
-  /** Each block, under a key that is above all earlier blocks. Only the first can be empty. */
-  private final NavigableMap<String, Cell[]> blocks = new TreeMap<>();
+  /** Only the first block can be empty. */
+  private static final class Block {
+    /** Above all keys of earlier blocks, and not above any of this one. */
+    final String start;
+
+    Cell[] cells;
+    @Nullable Block next;
+
+    Block(String start, Cell[] cells) {
+      this.start = start;
+      this.cells = cells;
+    }
+  }
+
+  private final NavigableMap<String, Block> blocks = new TreeMap<>();
+
+  /** A scan or a change asks for the same block several times, which saves a search of the tree. */
+  private Block recent = new Block("", new Cell[0]);
 
   KeyOrder(Cell[] cells, Progress progress) {
-    blocks.put("", new Cell[0]);
+    blocks.put("", recent);
     long[] order = new long[cells.length];
     Arrays.setAll(order, index -> index);
     sort(cells, order, 0, order.length, 0, progress);
@@ -30,7 +47,11 @@ final class KeyOrder {
       for (int i = 0; i < block.length; i++) {
         block[i] = cells[(int) order[first + i]];
       }
-      blocks.put(first == 0 ? "" : block[0].key(), block);
+      if (first == 0) {
+        recent.cells = block;
+      } else {
+        recent = addAfter(recent, block);
+      }
       progress.advance();
     }
   }
@@ -52,49 +73,69 @@ final class KeyOrder {
         end++;
       }
       if (end - first > 1) {
-        sort(cells, order, first, end, depth + Integer.BYTES, progress);
+        // If these bytes have told no keys apart, skip all the others that they share, too.
+        boolean isAll = end - first == to - from;
+        int next = isAll ? commonPrefix(cells, order, from, to) : depth + Integer.BYTES;
+        sort(cells, order, first, end, next, progress);
       }
     }
   }
 
+  private static int commonPrefix(Cell[] cells, long[] order, int from, int to) {
+    int length = Integer.MAX_VALUE;
+    for (int i = from + 1; i < to; i++) {
+      length = Math.min(length, cells[(int) order[from]].commonPrefix(cells[(int) order[i]]));
+    }
+    return length;
+  }
+
+  private Block addAfter(Block before, Cell[] cells) {
+    Block added = new Block(cells[0].key(), cells);
+    added.next = before.next;
+    before.next = added;
+    blocks.put(added.start, added);
+    return added;
+  }
+
   /** Adds a key's cell, or replaces the one that it has. */
   void put(String key, Cell cell) {
-    Map.Entry<String, Cell[]> found = block(key);
-    Cell[] old = found.getValue();
+    Block block = block(key);
+    Cell[] old = block.cells;
     int place = search(old, key);
     if (place >= 0) {
       old[place] = cell;
       return;
     }
-    Cell[] block = Arrays.copyOf(old, old.length + 1);
-    System.arraycopy(old, ~place, block, ~place + 1, old.length - ~place);
-    block[~place] = cell;
-    if (block.length > MAX_BLOCK) {
-      int half = block.length / 2;
-      blocks.put(block[half].key(), Arrays.copyOfRange(block, half, block.length));
-      block = Arrays.copyOf(block, half);
+    Cell[] cells = Arrays.copyOf(old, old.length + 1);
+    System.arraycopy(old, ~place, cells, ~place + 1, old.length - ~place);
+    cells[~place] = cell;
+    if (cells.length > MAX_BLOCK) {
+      int half = cells.length / 2;
+      addAfter(block, Arrays.copyOfRange(cells, half, cells.length));
+      cells = Arrays.copyOf(cells, half);
     }
-    blocks.put(found.getKey(), block);
+    block.cells = cells;
   }
 
   /** Removes a key, if it is there. A block that gets small joins the one before it. */
   void remove(String key) {
-    Map.Entry<String, Cell[]> found = block(key);
-    Cell[] old = found.getValue();
+    Block block = block(key);
+    Cell[] old = block.cells;
     int place = search(old, key);
     if (place < 0) {
       return;
     }
-    Cell[] block = Arrays.copyOf(old, old.length - 1);
-    System.arraycopy(old, place + 1, block, place, block.length - place);
-    var before = block.length < MAX_BLOCK / 4 ? blocks.lowerEntry(found.getKey()) : null;
-    if (before != null && before.getValue().length + block.length <= MAX_BLOCK) {
-      Cell[] joined = Arrays.copyOf(before.getValue(), before.getValue().length + block.length);
-      System.arraycopy(block, 0, joined, before.getValue().length, block.length);
-      blocks.put(before.getKey(), joined);
-      blocks.remove(found.getKey());
-    } else {
-      blocks.put(found.getKey(), block);
+    Cell[] cells = Arrays.copyOf(old, old.length - 1);
+    System.arraycopy(old, place + 1, cells, place, cells.length - place);
+    block.cells = cells;
+    Block before = cells.length < MAX_BLOCK / 4 ? before(block) : null;
+    if (before != null && before.cells.length + cells.length <= MAX_BLOCK) {
+      Cell[] joined = Arrays.copyOf(before.cells, before.cells.length + cells.length);
+      System.arraycopy(cells, 0, joined, before.cells.length, cells.length);
+      before.cells = joined;
+      before.next = block.next;
+      blocks.remove(block.start);
+      recent = before;
     }
   }
 
@@ -103,16 +144,16 @@ final class KeyOrder {
    * {@code false}, as soon as the visitor does.
    */
   boolean visit(String from, @Nullable String to, Predicate<Cell> visitor) {
-    Map.Entry<String, Cell[]> block = block(from);
-    for (int start = below(block.getValue(), from); block != null; start = 0) {
-      Cell[] cells = block.getValue();
+    Block block = block(from);
+    for (int start = below(block.cells, from); block != null; start = 0) {
+      Cell[] cells = block.cells;
       int end = to == null ? cells.length : below(cells, to);
       for (int i = start; i < end; i++) {
         if (!visitor.test(cells[i])) {
           return false;
         }
       }
-      block = end < cells.length ? null : blocks.higherEntry(block.getKey());
+      block = end < cells.length ? null : block.next;
     }
     return true;
   }
@@ -138,17 +179,26 @@ final class KeyOrder {
 
   /** Returns the highest key below this one; {@code null} if there is none. */
   @Nullable String lower(String key) {
-    for (var block = block(key); block != null; block = blocks.lowerEntry(block.getKey())) {
-      int count = below(block.getValue(), key);
+    for (Block block = block(key); block != null; block = before(block)) {
+      int count = below(block.cells, key);
       if (count > 0) {
-        return block.getValue()[count - 1].key();
+        return block.cells[count - 1].key();
       }
     }
     return null;
   }
 
-  private Map.Entry<String, Cell[]> block(String key) {
-    return Objects.requireNonNull(blocks.floorEntry(key));
+  private Block block(String key) {
+    Block next = recent.next;
+    if (key.compareTo(recent.start) < 0 || (next != null && key.compareTo(next.start) >= 0)) {
+      recent = Objects.requireNonNull(blocks.floorEntry(key)).getValue();
+    }
+    return recent;
+  }
+
+  private @Nullable Block before(Block block) {
+    var found = blocks.lowerEntry(block.start);
+    return found == null ? null : found.getValue();
   }
 
   /** Returns how many of a block's keys are below this one. */
@@ -159,10 +209,13 @@ final class KeyOrder {
 
   /** Is like {@link Arrays#binarySearch}. */
   private static int search(Cell[] block, String key) {
+    byte[] text = key.getBytes(UTF_8);
+    // A range's bound may have half a surrogate pair, which UTF-8 would turn into a '?'.
+    boolean isExact = new String(text, UTF_8).equals(key);
     int low = 0;
     for (int high = block.length; low < high; ) {
       int middle = (low + high) / 2;
-      int order = block[middle].compareKey(key);
+      int order = isExact ? block[middle].compareKey(text) : block[middle].compareKey(key);
       if (order == 0) {
         return middle;
       } else if (order < 0) {

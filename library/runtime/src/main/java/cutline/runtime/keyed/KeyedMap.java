@@ -158,9 +158,11 @@ final class KeyedMap<V> extends AbstractMap<String, V> implements SortedMap<Stri
 
   /** Removes the map's name from a whole key. Returns {@code null} if it is outside the range. */
   private @Nullable String own(@Nullable String whole) {
-    return whole != null && whole.compareTo(whole(from)) >= 0 && whole.compareTo(end()) < 0
-        ? whole.substring(name.length() + 1)
-        : null;
+    if (whole == null || !whole.startsWith(name) || !whole.startsWith(" ", name.length())) {
+      return null;
+    }
+    String key = whole.substring(name.length() + 1);
+    return isInRange(key) ? key : null;
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.runtime.Progress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Random;
@@ -59,6 +60,23 @@ class CellIndexesTest {
       }
       assertThat(table.capacity()).isEqualTo(new CellTable(seed).capacity());
     }
+  }
+
+  @Test
+  void sortsKeysThatShareALongStart() {
+    Random random = new Random(0);
+    NavigableSet<String> expected = new TreeSet<>();
+    while (expected.size() < 1_000) {
+      expected.add("é/".repeat(30 + random.nextInt(3) * 20) + key(random, PARTS.size() - 1));
+    }
+    List<String> keys = new ArrayList<>(expected);
+    Collections.shuffle(keys, random);
+    Cell[] cells = keys.stream().map(key -> new Cell(key, null)).toArray(Cell[]::new);
+
+    List<String> sorted = new ArrayList<>();
+    new KeyOrder(cells, new Progress()).visit("", null, cell -> sorted.add(cell.key()));
+
+    assertThat(sorted).isEqualTo(List.copyOf(expected));
   }
 
   /** All these keys have the same {@code hashCode}. */
