@@ -124,7 +124,7 @@ final class CellTable {
 
   /** Returns the slot at which the search for a hash starts. */
   private int home(int hash) {
-    return (int) ((long) (hash & Integer.MAX_VALUE) * cells.length >>> 31);
+    return (int) (((long) (hash & Integer.MAX_VALUE) * cells.length) >>> 31);
   }
 
   /** Takes a slot that is at most one round off. */
