@@ -84,7 +84,7 @@ final class WarmUp<T> implements Application<T, T> {
       for (String name : NAMES) {
         Endpoint endpoint = Endpoint.forPeers();
         var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        addresses.put(name, List.of(network.listen(anyPort, endpoint::accepted).address()));
+        addresses.put(name, List.of(network.listen(anyPort, endpoint).address()));
         endpoints.put(name, endpoint);
       }
       var transport = new PeerAddresses(network, addresses, PeerAddresses::resolve);

@@ -25,6 +25,8 @@ final class Cell {
   static final int MAX_MARK = 0x3FFF;
   static final int KEY_START = 4;
 
+  private static final int SHORT_KEY = 32;
+
   private static final byte[] FORGOTTEN = new byte[KEY_START];
 
   private byte[] data;
@@ -57,6 +59,11 @@ final class Cell {
 
   String key() {
     return new String(data, KEY_START, valueStart() - KEY_START, UTF_8);
+  }
+
+  /** For a long key, copying it is faster than comparing one character after another. */
+  boolean hasKey(String other) {
+    return other.length() > SHORT_KEY ? key().equals(other) : compareKey(other) == 0;
   }
 
   /** Is like {@code key().compareTo(other)}, but decodes the key only if it isn't ASCII. */

@@ -1,5 +1,8 @@
 package cutline.runtime.keyed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +32,10 @@ final class CellTable {
   private @Nullable Cell[] cells = new Cell[MIN_CAPACITY];
   private int size;
 
-  // A call usually asks for the same key several times.
+  // A call usually asks for the same key several times, and then adds or removes it.
   private @Nullable String lastKey;
-  private @Nullable Cell lastCell;
+  private int lastHash;
+  private int lastSlot;
 
   CellTable(long seed) {
     this.seed = seed;
@@ -46,29 +50,24 @@ final class CellTable {
   }
 
   @Nullable Cell get(String key) {
-    if (!key.equals(lastKey)) {
-      lastKey = key;
-      lastCell = cells[slot(key)];
-    }
-    return lastCell;
+    return cells[slot(key)];
   }
 
   /** Adds a cell for a key that has none. */
   void add(String key, Cell cell) {
+    int slot = slot(key);
+    hashes[slot] = lastHash;
+    cells[slot] = cell;
     size++;
     if (size > cells.length / 4 * 3) {
       resize(2 * cells.length + HEADER);
     }
-    lastKey = key;
-    lastCell = cell;
-    place(hash(key), cell);
   }
 
   /** Removes a key that has a cell. */
   void remove(String key) {
-    lastKey = null;
-    lastCell = null;
     int free = slot(key);
+    lastKey = null;
     // Moves back each of the following cells that has had to pass the slot that is now free.
     for (int slot = wrap(free + 1); hashes[slot] != 0; slot = wrap(slot + 1)) {
       if (wrap(slot - home(hashes[slot])) >= wrap(slot - free)) {
@@ -90,15 +89,20 @@ final class CellTable {
     return Arrays.stream(cells).filter(Objects::nonNull).toArray(Cell[]::new);
   }
 
-  /** Returns the key's slot, or a free one. */
+  /** Returns the key's slot, or the free one that it would get. */
   private int slot(String key) {
-    int hash = hash(key);
-    int slot = home(hash);
-    while (hashes[slot] != 0
-        && (hashes[slot] != hash || Objects.requireNonNull(cells[slot]).compareKey(key) != 0)) {
-      slot = wrap(slot + 1);
+    if (!key.equals(lastKey)) {
+      int hash = hash(key);
+      int slot = home(hash);
+      while (hashes[slot] != 0
+          && (hashes[slot] != hash || !Objects.requireNonNull(cells[slot]).hasKey(key))) {
+        slot = wrap(slot + 1);
+      }
+      lastKey = key;
+      lastHash = hash;
+      lastSlot = slot;
     }
-    return slot;
+    return lastSlot;
   }
 
   private void place(int hash, @Nullable Cell cell) {
@@ -111,6 +115,7 @@ final class CellTable {
   }
 
   private void resize(int capacity) {
+    lastKey = null;
     int[] oldHashes = hashes;
     @Nullable Cell[] oldCells = cells;
     hashes = new int[capacity];
@@ -132,17 +137,18 @@ final class CellTable {
     return slot < 0 ? slot + cells.length : slot < cells.length ? slot : slot - cells.length;
   }
 
-  /** Mixes in four characters at a time, by folding a 128-bit product. The result is never 0. */
+  /** Mixes in eight bytes at a time, by folding a 128-bit product. The result is never 0. */
   int hash(String key) {
-    long hash = mix(seed ^ key.length());
-    long word = 0;
-    for (int i = 0; i < key.length(); i++) {
-      word = word << Character.SIZE | key.charAt(i);
-      if (i % 4 == 3) {
-        hash = mix(hash ^ word);
-      }
+    ByteBuffer bytes = ByteBuffer.wrap(key.getBytes(UTF_8));
+    long hash = mix(seed ^ bytes.remaining());
+    while (bytes.remaining() >= Long.BYTES) {
+      hash = mix(hash ^ bytes.getLong());
     }
-    return (int) mix(hash ^ word) | Integer.MIN_VALUE;
+    long rest = 0;
+    while (bytes.hasRemaining()) {
+      rest = rest << Byte.SIZE | Byte.toUnsignedLong(bytes.get());
+    }
+    return (int) mix(hash ^ rest) | Integer.MIN_VALUE;
   }
 
   private static long mix(long bits) {
