@@ -187,6 +187,9 @@ public final class Program implements AutoCloseable {
 
   @Override
   public void close() {
+    if (!process.isAlive()) {
+      return; // Another program may have its process id by now, and would lose its children.
+    }
     List<ProcessHandle> all = new ArrayList<>(process.descendants().toList());
     all.add(process.toHandle());
     Processes.end(all);
