@@ -1,8 +1,5 @@
 package cutline.runtime.keyed;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -137,18 +134,22 @@ final class CellTable {
     return slot < 0 ? slot + cells.length : slot < cells.length ? slot : slot - cells.length;
   }
 
-  /** Mixes in eight bytes at a time, by folding a 128-bit product. The result is never 0. */
+  /** Mixes in four characters at a time, by folding a 128-bit product. The result is never 0. */
   int hash(String key) {
-    ByteBuffer bytes = ByteBuffer.wrap(key.getBytes(UTF_8));
-    long hash = mix(seed ^ bytes.remaining());
-    while (bytes.remaining() >= Long.BYTES) {
-      hash = mix(hash ^ bytes.getLong());
+    long hash = mix(seed ^ key.length());
+    int next = 0;
+    for (; next + 4 <= key.length(); next += 4) {
+      hash = mix(hash ^ (twoCharacters(key, next) << Integer.SIZE | twoCharacters(key, next + 2)));
     }
     long rest = 0;
-    while (bytes.hasRemaining()) {
-      rest = rest << Byte.SIZE | Byte.toUnsignedLong(bytes.get());
+    for (; next < key.length(); next++) {
+      rest = rest << Character.SIZE | key.charAt(next);
     }
     return (int) mix(hash ^ rest) | Integer.MIN_VALUE;
+  }
+
+  private static long twoCharacters(String key, int first) {
+    return (long) key.charAt(first) << Character.SIZE | key.charAt(first + 1);
   }
 
   private static long mix(long bits) {
