@@ -69,7 +69,11 @@ export class BankStage extends HTMLElement {
     this.#over.replaceChildren(this.#nodeGroup, this.#tokenGroup);
     this.#over.setAttribute("role", "group");
     this.#over.setAttribute("aria-label", "Branches");
-    const sizes = new ResizeObserver(() => this.#arrange());
+    // The browser reports a new size after the frame is drawn, and would show that frame without its money.
+    const sizes = new ResizeObserver(() => {
+      this.#arrange();
+      this.frame();
+    });
     sizes.observe(this);
     signal.addEventListener("abort", () => sizes.disconnect());
     dark.addEventListener("change", () => this.#arrange(), { signal });

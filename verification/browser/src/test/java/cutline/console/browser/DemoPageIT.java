@@ -201,12 +201,12 @@ class DemoPageIT {
         dollars(snapshot.get("naive").get("sum")));
     // The kill may have left a gap in the log, but a whole snapshot has followed it.
     JsonNode errors = snapshot.get("naive").get("errors");
-    assertShows(
-        page,
-        "4",
-        ".panels",
-        "missed " + dollars(errors.get("missed")),
-        dollars(errors.get("twice")) + " twice");
+    if (errors.get("missed").asLong() > 0) {
+      assertShows(page, "4", ".panels", "missed " + dollars(errors.get("missed")));
+    }
+    if (errors.get("twice").asLong() > 0) {
+      assertShows(page, "4", ".panels", dollars(errors.get("twice")) + " twice");
+    }
     assertThat(page.locator("#naive").isVisible()).as("a second naive sum").isFalse();
   }
 

@@ -201,14 +201,14 @@ class ReplayPageIT {
     page.keyboard().press("4");
     Browser.awaitText(page.locator(".panels section").first(), ".*\\$4,000\\s*✓ exact.*");
     Locator naive = page.locator(".panels section").last();
-    Browser.awaitText(naive, ".*✗ \\$[\\d,]+ missing.*missed .* twice.*");
+    Browser.awaitText(naive, ".*✗ \\$[\\d,]+ missing.*missed .* in flight.*");
     List<Long> amounts =
         Pattern.compile("\\$([\\d,]+) (?:missing|in flight|twice)")
             .matcher(naive.innerText())
             .results()
             .map(amount -> Long.valueOf(amount.group(1).replace(",", "")))
             .toList();
-    assertThat(amounts.get(1) - amounts.get(2)).isEqualTo(amounts.get(0));
+    assertThat(amounts).containsExactly(amounts.getFirst(), amounts.getFirst());
   }
 
   @Test

@@ -27,8 +27,8 @@
   }
 
   async function start() {
-    // A long series of frames can make the server seem silent, and the warning would resize the picture between two of them.
-    document.getElementById("offline").style.display = "none";
+    // These rows resize the picture when they appear, and the browser reports a new size only between its own frames.
+    document.querySelectorAll("#offline, .waiting, #notices").forEach((row) => (row.style.display = "none"));
     ({ Layout } = await import(new URL("layout.js", location.href)));
     await watch("player.js", "Player", "tick", (self) => (player = self));
     await watch("stamps.js", "Stamps", "put", (self, stamp, x, y) => discs.push({ x, y }));
