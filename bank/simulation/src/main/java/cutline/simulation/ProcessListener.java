@@ -105,7 +105,7 @@ final class ProcessListener implements NodeListener<TracedState, TracedTransfer>
     Law broken =
         switch (warning.kind()) {
           case OUTDATED_STATE, LOST_STATE -> Law.DURABLE_BEFORE_SENT;
-          case WRONG_IDENTITY, SNAPSHOT_EXPIRED -> Law.NO_FALSE_ALARM;
+          case WRONG_IDENTITY, SNAPSHOT_EXPIRED, UNLISTED_REQUESTS -> Law.NO_FALSE_ALARM;
           case SNAPSHOT_FAILED -> mayFail(warning) ? null : Law.NO_FALSE_ALARM;
           case UNREACHABLE, WAITING, REFUSED, PROTOCOL_ERROR, BLOCKED -> null;
         };

@@ -97,7 +97,7 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
    * @throws IllegalArgumentException if these aren't two processes in this snapshot, or if both
    *     have the same key in a map or for a timer; combine those first, with {@link
    *     #withKeyedState} or {@link #withTimers}. Nor may both know the key of a request, unless
-   *     both have given the same reply to the same message
+   *     both have given the same reply, byte for byte, to the same message
    */
   GlobalSnapshot<S, M> without(String leaving, String heir, BinaryOperator<S> merge);
 

@@ -60,9 +60,9 @@ public final class RequestMaps {
 
   /** Explains {@link #MORE_FORGOTTEN} to an operator. */
   public static String whyUnlisted(String process) {
-    return ("the requests that %s has forgotten don't fit into an eighth of its heap. To list them,"
-            + " give it a larger heap (-Xmx), and restore the same snapshot again, which also undoes"
-            + " all work since the last restore")
+    return ("the requests that %s has forgotten don't fit into an eighth of its heap. Ask the services"
+            + " for their records. Or give it a larger heap (-Xmx), and repeat the restore that first"
+            + " caused this message, which also undoes all work since then")
         .formatted(process);
   }
 }

@@ -316,6 +316,17 @@ class RequestsTest {
   }
 
   @Test
+  void anHeirInheritsAKnownKeyOnlyWithTheSameReply() {
+    ask("same", "now");
+    b.request("same", "now", MINUTE).join();
+    assertThat(a.snapshot().without("B", "A", Integer::sum).states()).containsOnlyKeys("A");
+    ask("first", "now");
+    assertThat(ask("other", "now")).isNotEqualTo(b.request("other", "now", MINUTE).join());
+    assertThatThrownBy(() -> a.snapshot().without("B", "A", Integer::sum))
+        .hasMessageContaining("B and A both have the request 'other'");
+  }
+
+  @Test
   void anEditThatWouldMisdirectAnAnswerIsRefused(@TempDir Path directory) {
     ask("paid", "pay");
     var _ = b.request("paid", "now", MINUTE);

@@ -69,7 +69,7 @@ public final class Transactions<S, M> {
     }
     if (keyed.requests().hasUnlisted()) {
       context.warn(
-          new Warning(Warning.Kind.SNAPSHOT_EXPIRED, RequestMaps.whyUnlisted(context.name())));
+          new Warning(Warning.Kind.UNLISTED_REQUESTS, RequestMaps.whyUnlisted(context.name())));
     }
     poison.expireRequests();
     clients.load();

@@ -107,6 +107,11 @@ final class ChangeLog {
     return cells.size();
   }
 
+  /** Returns the sum of {@link Cell#liveBytes}. */
+  long liveBytes() {
+    return liveBytes;
+  }
+
   Cell[] cells() {
     return cells.toArray();
   }

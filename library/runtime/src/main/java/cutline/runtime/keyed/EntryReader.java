@@ -2,6 +2,7 @@ package cutline.runtime.keyed;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.UnsafeByteOperations;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.wire.KeyedEntries;
@@ -30,7 +31,9 @@ final class EntryReader {
   @Nullable KeyedEntry next() throws MalformedException {
     try {
       // KeyedEntries has only one field.
-      return in.readTag() == 0 ? null : KeyedEntry.parseFrom(in.readByteArray());
+      return in.readTag() == 0
+          ? null
+          : in.readMessage(KeyedEntry.parser(), ExtensionRegistryLite.getEmptyRegistry());
     } catch (IOException e) {
       throw new MalformedException("not a valid protocol buffer", e);
     }

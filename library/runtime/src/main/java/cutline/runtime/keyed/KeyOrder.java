@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import cutline.runtime.Progress;
 import java.util.Arrays;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -39,14 +40,9 @@ final class KeyOrder {
 
   KeyOrder(Cell[] cells, Progress progress) {
     blocks.put("", recent);
-    long[] order = new long[cells.length];
-    Arrays.setAll(order, index -> index);
-    sort(cells, order, 0, order.length, 0, progress);
-    for (int first = 0; first < order.length; first += MAX_BLOCK) {
-      Cell[] block = new Cell[Math.min(MAX_BLOCK, order.length - first)];
-      for (int i = 0; i < block.length; i++) {
-        block[i] = cells[(int) order[first + i]];
-      }
+    Cell[] sorted = sorted(cells, progress);
+    for (int first = 0; first < sorted.length; first += MAX_BLOCK) {
+      Cell[] block = Arrays.copyOfRange(sorted, first, Math.min(first + MAX_BLOCK, sorted.length));
       if (first == 0) {
         recent.cells = block;
       } else {
@@ -54,6 +50,15 @@ final class KeyOrder {
       }
       progress.advance();
     }
+  }
+
+  private static Cell[] sorted(Cell[] cells, Progress progress) {
+    long[] order = new long[cells.length];
+    Arrays.setAll(order, index -> index);
+    sort(cells, order, 0, order.length, 0, progress);
+    Cell[] sorted = new Cell[cells.length];
+    Arrays.setAll(sorted, place -> cells[(int) order[place]]);
+    return sorted;
   }
 
   /**
@@ -101,7 +106,7 @@ final class KeyOrder {
   void put(String key, Cell cell) {
     Block block = block(key);
     Cell[] old = block.cells;
-    int place = search(old, key);
+    int place = search(old, key.getBytes(UTF_8));
     if (place >= 0) {
       old[place] = cell;
       return;
@@ -117,11 +122,19 @@ final class KeyOrder {
     block.cells = cells;
   }
 
+  /** Adds cells with different keys. It sorts them first, so that each finds its block cached. */
+  void putAll(List<Cell> cells, Progress progress) {
+    for (Cell cell : sorted(cells.toArray(Cell[]::new), progress)) {
+      put(cell.key(), cell);
+      progress.advance();
+    }
+  }
+
   /** Removes a key, if it is there. A block that gets small joins the one before it. */
   void remove(String key) {
     Block block = block(key);
     Cell[] old = block.cells;
-    int place = search(old, key);
+    int place = search(old, key.getBytes(UTF_8));
     if (place < 0) {
       return;
     }
@@ -203,19 +216,21 @@ final class KeyOrder {
 
   /** Returns how many of a block's keys are below this one. */
   private static int below(Cell[] block, String key) {
-    int place = search(block, key);
+    byte[] text = key.getBytes(UTF_8);
+    // A range's bound may have half a surrogate pair, which UTF-8 would turn into a '?'.
+    if (!new String(text, UTF_8).equals(key)) {
+      return (int) Arrays.stream(block).filter(cell -> cell.compareKey(key) < 0).count();
+    }
+    int place = search(block, text);
     return place < 0 ? ~place : place;
   }
 
-  /** Is like {@link Arrays#binarySearch}. */
-  private static int search(Cell[] block, String key) {
-    byte[] text = key.getBytes(UTF_8);
-    // A range's bound may have half a surrogate pair, which UTF-8 would turn into a '?'.
-    boolean isExact = new String(text, UTF_8).equals(key);
+  /** Is like {@link Arrays#binarySearch}, for a key in UTF-8. */
+  private static int search(Cell[] block, byte[] key) {
     int low = 0;
     for (int high = block.length; low < high; ) {
       int middle = (low + high) / 2;
-      int order = isExact ? block[middle].compareKey(text) : block[middle].compareKey(key);
+      int order = block[middle].compareKey(key);
       if (order == 0) {
         return middle;
       } else if (order < 0) {

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -234,12 +235,13 @@ public final class KeyedState {
   /** Changes an entry. If {@code value} is {@code null}, deletes the entry. */
   void set(String key, byte @Nullable [] value) {
     if (value != null && RequestMaps.isReserved(key)) {
-      requests.made(key, value, forgotten -> change(forgotten, null));
+      requests.made(key, value, forgotten -> set(forgotten, null));
     }
-    change(key, value);
+    change(key, value, added -> sorted.put(key, added));
   }
 
-  private void change(String key, byte @Nullable [] value) {
+  /** Leaves it to {@code lister} to put the cell of a new key into {@link #sorted}. */
+  private void change(String key, byte @Nullable [] value, Consumer<Cell> lister) {
     advance();
     Cell old = entries.get(key);
     if (old == null ? value == null : old.holds(value)) {
@@ -257,7 +259,7 @@ public final class KeyedState {
       sorted.remove(key);
       count(key, -1);
     } else if (old == null) {
-      sorted.put(key, cell);
+      lister.accept(cell);
       count(key, 1);
     }
   }
@@ -408,9 +410,11 @@ public final class KeyedState {
     }
     Set<Long> withNotes = new TreeSet<>();
     for (long cut : cuts.since(wanted.getFirst()).reversed()) {
-      // Entries that shrink go first, so that memory never has to hold more than at either cut.
-      undo(cut, true, withNotes, time);
-      undo(cut, false, withNotes, time);
+      // Entries that grow may have to wait for those that shrink, so that memory never holds more
+      // than a batch beyond what it held at either cut.
+      if (!undo(cut, entries.liveBytes() + store.largeBatch(), withNotes, time)) {
+        var unused = undo(cut, Long.MAX_VALUE, withNotes, time);
+      }
     }
     requests.listForgotten(withNotes, time, this::rollBack);
     store.delete(StoreKey.ROLLBACK.key());
@@ -420,29 +424,44 @@ public final class KeyedState {
   }
 
   /**
-   * Puts back the old values of one cut; if {@code onlyIfSmaller}, only those that take no extra
-   * memory. If the cut has a note, adds it to {@code withNotes}.
+   * Puts back the old values of one cut, and returns whether it has done all. While the entries
+   * take {@code maxBytes} or more, it skips those that would grow. If the cut has a note, it adds
+   * the cut to {@code withNotes}.
    */
-  private void undo(long cut, boolean onlyIfSmaller, Set<Long> withNotes, long time)
+  private boolean undo(long cut, long maxBytes, Set<Long> withNotes, long time)
       throws Store.StoreException {
+    boolean[] isComplete = {true};
+    List<Cell> added = new ArrayList<>(); // A cut has each key once, so none of these leaves again.
     cuts.forEachChunk(
         cut,
         (chunk, old) -> {
           for (KeyedEntry entry = old.next(); entry != null; entry = old.next()) {
             advance();
-            byte[] current = get(entry.getKey());
             if (RequestEntries.isNote(entry)) {
               withNotes.add(cut);
-            } else if (!onlyIfSmaller
-                || (current != null && entry.getValue().size() <= current.length)) {
-              rollBack(entry.getKey(), RequestEntries.restored(entry, time));
+            } else if (entries.liveBytes() >= maxBytes && wouldGrow(entry)) {
+              isComplete[0] = false;
+            } else {
+              change(entry.getKey(), RequestEntries.restored(entry, time), added::add);
+              commitIfLarge();
             }
           }
         });
+    sorted.putAll(added, store.progress());
+    return isComplete[0];
+  }
+
+  private boolean wouldGrow(KeyedEntry old) {
+    byte[] current = get(old.getKey());
+    return old.hasValue() && (current == null || old.getValue().size() > current.length);
   }
 
   private void rollBack(String key, byte @Nullable [] value) throws Store.StoreException {
-    change(key, value);
+    change(key, value, added -> sorted.put(key, added));
+    commitIfLarge();
+  }
+
+  private void commitIfLarge() throws Store.StoreException {
     if (entries.unsavedCount() > store.largeBatch() / MAX_BYTES) {
       saveChanges();
       cuts.limitSurplusInRestore(entries.size());

@@ -136,7 +136,9 @@ public final class RequestEntries {
               store.progress().advance();
               String key = isNote(entry) ? entry.getKey().substring(NOTE.length()) : null;
               if (key != null && entries.get(key) == null) {
-                boolean hasRoom = heap(RequestMaps.FORGOTTEN) < MAX_FORGOTTEN_HEAP;
+                boolean hasRoom =
+                    heap(RequestMaps.FORGOTTEN) < MAX_FORGOTTEN_HEAP
+                        || entries.get(forgottenKey(key)) != null;
                 writer.write(
                     hasRoom ? forgottenKey(key) : MORE_FORGOTTEN, forgottenAt(time, entry));
               }

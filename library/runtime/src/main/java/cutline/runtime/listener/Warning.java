@@ -32,6 +32,8 @@ public record Warning(Kind kind, String sentence, @Nullable SnapshotId snapshot)
     BLOCKED,
     /** A complete snapshot can no longer be restored, although it is one of the latest. */
     SNAPSHOT_EXPIRED,
+    /** A restore has forgotten more requests than this process can list. */
+    UNLISTED_REQUESTS,
     /** This process has given up on its part of a snapshot. */
     SNAPSHOT_FAILED
   }
