@@ -75,6 +75,7 @@ class LawsTest {
     "OUTDATED_STATE, DURABLE_BEFORE_SENT",
     "WRONG_IDENTITY, NO_FALSE_ALARM",
     "SNAPSHOT_EXPIRED, NO_FALSE_ALARM",
+    "UNLISTED_REQUESTS, NO_FALSE_ALARM",
     "SNAPSHOT_FAILED, NO_FALSE_ALARM"
   })
   void aWarningBreaksItsLawWhateverItsWording(Warning.Kind kind, Law law) {

@@ -208,6 +208,24 @@ class SmallHeapIT {
     assertThat(firstLetterOfLastValue()).isEqualTo("a");
   }
 
+  /** The cut has the removed entries first, but they fit only after the new ones have gone. */
+  @Test
+  void keyedStateThatFillsMoreThanHalfOfTheHeapIsRestoredAfterEveryKeyHasChanged()
+      throws Exception {
+    send(KEYS, "a");
+    assertThat(firstLetterOfLastValue()).isEqualTo("a");
+    String snapshot = a.snapshot(TIMEOUT).join().id();
+    send(1, CLEAR);
+    a.run((_, context) ->
+            IntStream.range(KEYS, 2 * KEYS).forEach(key -> context.send("B", new Note(key, "b"))))
+        .join();
+    assertThat(firstLetterOfLastValue()).isEqualTo("?");
+
+    a.restore(snapshot).join();
+
+    assertThat(firstLetterOfLastValue()).isEqualTo("a");
+  }
+
   @Test
   void keyedStateThatIsTooLargeToFetchStillAllowsACheckpoint() throws Exception {
     String value = "x".repeat(VALUE_BYTES);

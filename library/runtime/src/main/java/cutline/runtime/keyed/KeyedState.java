@@ -45,6 +45,9 @@ public final class KeyedState {
   /** The limit for a key with the name of its map. */
   public static final int MAX_WHOLE_KEY_LENGTH = MAX_NAME_LENGTH + 1 + MAX_KEY_LENGTH;
 
+  /** A restore sorts this many of the keys that it adds at a time, which takes about 1.5 MB. */
+  private static final int MAX_UNSORTED = 65_536;
+
   private final BufferedStore store;
 
   private final ChangeLog entries;
@@ -444,6 +447,10 @@ public final class KeyedState {
             } else {
               change(entry.getKey(), RequestEntries.restored(entry, time), added::add);
               commitIfLarge();
+            }
+            if (added.size() == MAX_UNSORTED) {
+              sorted.putAll(added, store.progress());
+              added.clear();
             }
           }
         });

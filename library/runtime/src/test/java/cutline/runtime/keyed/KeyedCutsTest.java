@@ -159,6 +159,22 @@ class KeyedCutsTest {
     assertThat(store.largestCommit).isLessThan(6_000_000);
   }
 
+  @Test
+  @Tag("large")
+  void aRestoreListsAllKeysThatItBringsBack() throws Exception {
+    int keys = 70_000; // More than it sorts at a time.
+    IntStream.range(0, keys).forEach(key -> set(key, 1));
+    cut(1);
+    IntStream.range(0, keys).forEach(key -> keyed.set("book " + key, null));
+
+    restore(FIRST, true);
+
+    List<String> listed = new ArrayList<>();
+    keyed.keys().visit("", null, cell -> listed.add(cell.key()));
+    assertThat(listed)
+        .isEqualTo(IntStream.range(0, keys).mapToObj(key -> "book " + key).sorted().toList());
+  }
+
   /** Memory holds the keys of only the newest cut's old values, so no cut may get too many. */
   @Test
   @Tag("large")
