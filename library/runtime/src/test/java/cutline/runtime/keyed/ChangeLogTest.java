@@ -144,7 +144,8 @@ class ChangeLogTest {
       while (run(seed, commits)) {
         commits++;
       }
-      assertThat(commits).isGreaterThan(50);
+      // Each step commits once, and each restore twice. The others are in the middle of some work.
+      assertThat(commits).isGreaterThan(40 + 3 * 2);
     }
   }
 
