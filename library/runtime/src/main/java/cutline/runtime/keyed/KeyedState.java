@@ -45,7 +45,7 @@ public final class KeyedState {
   /** The limit for a key with the name of its map. */
   public static final int MAX_WHOLE_KEY_LENGTH = MAX_NAME_LENGTH + 1 + MAX_KEY_LENGTH;
 
-  /** A restore sorts this many of the keys that it adds at a time, which takes about 1.5 MB. */
+  /** Sorting takes memory, so a restore sorts only this many of its new keys at a time. */
   private static final int MAX_UNSORTED = 65_536;
 
   private final BufferedStore store;
