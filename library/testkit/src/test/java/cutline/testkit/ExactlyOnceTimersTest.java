@@ -124,7 +124,7 @@ public class ExactlyOnceTimersTest {
           """
           KeyedState | timers.changed(cell.key(), null, cell.value()); | ;
           ChangeLog  | if (!cell.isUnsaved()) {                        | if (!cell.isUnsaved() && value != null) {
-          KeyedState | rollBack(entry.getKey(),                        | if (!entry.getKey().contains("timers")) rollBack(entry.getKey(),
+          KeyedState | change(entry.getKey(),                          | if (!entry.getKey().contains("timers")) change(entry.getKey(),
           """)
   void aPlantedBugIsFound(String type, String code, String bug, @TempDir Path directory)
       throws Exception {
