@@ -244,9 +244,10 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
   /** A message goes to its old receiver, which would create a key again that has moved. */
   private void requireExpectedKeys(String process) {
     EncodedMaps before = expected.get(process);
+    // Without an edit, the comparison is instant, while awaitsMessages would read every key.
     if (before == null
-        || !awaitsMessages(process)
-        || before.bytes().equals(mapsOf(process).bytes())) {
+        || before.bytes().equals(mapsOf(process).bytes())
+        || !awaitsMessages(process)) {
       return;
     }
     Set<String> keys = new HashSet<>();
