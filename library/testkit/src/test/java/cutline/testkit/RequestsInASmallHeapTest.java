@@ -2,6 +2,7 @@ package cutline.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import cutline.api.Application;
 import cutline.api.Codec;
@@ -9,6 +10,7 @@ import cutline.api.Context;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +43,7 @@ class RequestsInASmallHeapTest {
   static void main() {
     repliesAreLimitedUntilTheyExpire();
     anIncompleteListIsRefused();
+    aRepeatedRequestNeedsNoRoomInAFullList();
   }
 
   private static TestNode<Integer, String, Echo> add(TestSystem<Integer, String> system) {
@@ -63,17 +66,33 @@ class RequestsInASmallHeapTest {
   }
 
   private static void anIncompleteListIsRefused() {
+    assertThatThrownBy(forget(400, 0)::forgotten).hasMessageContaining("don't fit into an eighth");
+  }
+
+  private static void aRepeatedRequestNeedsNoRoomInAFullList() {
+    int most = (int) (Runtime.getRuntime().maxMemory() / 8 / LARGE.length()) + 1;
+    while (catchThrowable(forget(most, 0)::forgotten) != null) {
+      most--;
+    }
+    assertThat(forget(most, 1).forgotten()).hasSize(most);
+  }
+
+  /** Makes requests, repeats the first ones after a snapshot, and undoes all of that. */
+  private static TestNode<Integer, String, Echo> forget(int requests, int repeats) {
     var system = new TestSystem<>(Codec.json(Integer.class, String.class));
     var node = add(system);
     String before = node.snapshot().id();
-    for (int i = 0; i < 400; i++) {
-      String key = "" + i;
-      node.run((_, context) -> context.request("bank", key, LARGE));
-      system.deliver();
+    for (int count : List.of(requests, repeats)) {
+      for (int i = 0; i < count; i++) {
+        String key = "" + i;
+        node.run((_, context) -> context.request("bank", key, LARGE));
+        system.deliver();
+      }
+      var _ = node.snapshot();
     }
     node.restore(before);
     node.restart();
-    assertThatThrownBy(node::forgotten).hasMessageContaining("don't fit into an eighth");
+    return node;
   }
 
   @Test
