@@ -2,11 +2,12 @@ package cutline.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import cutline.api.Application;
 import cutline.api.Codec;
 import cutline.api.Context;
+import cutline.api.RefusedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,7 +72,7 @@ class RequestsInASmallHeapTest {
 
   private static void aRepeatedRequestNeedsNoRoomInAFullList() {
     int most = (int) (Runtime.getRuntime().maxMemory() / 8 / LARGE.length()) + 1;
-    while (catchThrowable(forget(most, 0)::forgotten) != null) {
+    while (catchThrowableOfType(RefusedException.class, forget(most, 0)::forgotten) != null) {
       most--;
     }
     assertThat(forget(most, 1).forgotten()).hasSize(most);
