@@ -45,7 +45,9 @@ class FrozenBankIT {
     "133a6700, A.1.1, 446",
     "133a6700, B.1.1, 461",
     "33aa115a, B.1.1, 273",
-    "33aa115a, B.1.2, 608"
+    "33aa115a, B.1.2, 608",
+    "1152c5b4, A.1.1, 748",
+    "1152c5b4, B.1.1, 832"
   })
   void theLogsProveTheSnapshots(String release, String id, int inFlight) {
     String logs = FROZEN.resolve(release) + "/";
@@ -63,7 +65,8 @@ class FrozenBankIT {
   @CsvSource({
     "earlier, snapshots, A.1.1, $49 from B to A",
     "133a6700, directories-snapshots, A.1.1, $446 from B to A",
-    "33aa115a, directories-snapshots, B.1.1, $273 from A to B"
+    "33aa115a, directories-snapshots, B.1.1, $273 from A to B",
+    "1152c5b4, directories-snapshots, B.1.1, $832 from A to B"
   })
   void branchesResumeFromTheirDirectories(
       String release, String archive, String id, String inFlight) throws Exception {
@@ -71,7 +74,7 @@ class FrozenBankIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"133a6700, $369 from B to A", "33aa115a, $270 from B to A"})
+  @CsvSource({"133a6700, $369 from B to A", "33aa115a, $270 from B to A", "1152c5b4, $312 from B to A"})
   void branchesResumeFromTheirDatabase(String release, String inFlight) throws Exception {
     Path data = copy(release);
     try (PostgresCluster server = new PostgresCluster()) {

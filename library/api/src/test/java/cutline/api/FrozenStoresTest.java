@@ -11,19 +11,15 @@ import cutline.servers.PostgresCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * Opens what each release has stored, in {@code verification/frozen/write}. If a change breaks this
@@ -35,7 +31,6 @@ import org.postgresql.ds.PGSimpleDataSource;
  */
 class FrozenStoresTest {
 
-  private static final Path FROZEN = Path.of("src/test/frozen-data");
   private static final Codec<Long, Long> CODEC = Codec.json(Long.class, Long.class);
 
   @TempDir private Path directory;
@@ -71,14 +66,7 @@ class FrozenStoresTest {
 
   /** Returns a copy of a frozen directory. */
   private Path copy(String system) throws IOException {
-    Path from = FROZEN.resolve(system);
-    Path to = directory.resolve("data");
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)));
-      }
-    }
-    return to;
+    return Frozen.copy(system, directory.resolve("data"));
   }
 
   private static void eventually(ThrowingRunnable assertion) {
@@ -113,32 +101,26 @@ class FrozenStoresTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"earlier", "133a6700", "33aa115a"})
+  @ValueSource(strings = {"earlier", "133a6700", "33aa115a", "1152c5b4"})
   void nodesResumeFromTheirDirectories(String release) throws IOException {
     copy(release);
     assertResumeAndRestore(release, builder -> builder);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"133a6700", "33aa115a"})
+  @ValueSource(strings = {"133a6700", "33aa115a", "1152c5b4"})
   @Tag("long")
   void nodesResumeFromTheirDatabase(String release) throws Exception {
     try (PostgresCluster server = new PostgresCluster()) {
-      server.create("shop");
-      PGSimpleDataSource source = new PGSimpleDataSource();
-      source.setUrl(server.jdbcUrl("shop", PostgresCluster.OWNER));
-      try (Connection connection = source.getConnection()) {
-        String dump = Files.readString(FROZEN.resolve(release + "/database.sql"));
-        connection.createStatement().execute(dump);
-      }
+      var source = Frozen.load(release, server);
       assertResumeAndRestore(release, builder -> builder.store(source, "public"));
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"earlier, 5", "133a6700, 1005", "33aa115a, 1005"})
+  @CsvSource({"earlier, 5", "133a6700, 1005", "33aa115a, 1005", "1152c5b4, 1005"})
   void aNewSystemStartsFromTheSavedSnapshot(String release, long sum) throws IOException {
-    Path saved = FROZEN.resolve(release + "/saved.snapshot");
+    Path saved = Frozen.ALL.resolve(release + "/saved.snapshot");
     try (Nodes nodes = new Nodes(directory);
         var a = nodes.builder("A", new Sum(), CODEC).startFrom(saved).start();
         var _ = nodes.builder("B", new Sum(), CODEC).startFrom(saved).start()) {
@@ -150,9 +132,10 @@ class FrozenStoresTest {
    * A sent B 5, and then both added C. A sent C 7, and C sent -1. After a snapshot, A sent 30 while
    * C was down.
    */
-  @Test
-  void aSystemThatHasGrownResumesAndRestores() throws IOException {
-    Path data = copy("33aa115a/grown");
+  @ParameterizedTest
+  @ValueSource(strings = {"33aa115a", "1152c5b4"})
+  void aSystemThatHasGrownResumesAndRestores(String release) throws IOException {
+    Path data = copy(release + "/grown");
     var saved = GlobalSnapshot.load(data.resolve("saved.snapshot"), CODEC);
     assertThat(saved.states()).isEqualTo(Map.of("A", 0L, "B", 5L, "C", 7L));
     Map<String, String> third = Map.of("C", "localhost:" + Ports.free());
@@ -176,9 +159,10 @@ class FrozenStoresTest {
    * A timer stopped A, and after a restart, the message 13 did. At B, the order was the reverse.
    * Neither has been started since.
    */
-  @Test
-  void whatHasStoppedANodeStaysBlockedUntilARetry() throws IOException {
-    try (Nodes nodes = new Nodes(copy("33aa115a/stopped"))) {
+  @ParameterizedTest
+  @ValueSource(strings = {"33aa115a", "1152c5b4"})
+  void whatHasStoppedANodeStaysBlockedUntilARetry(String release) throws IOException {
+    try (Nodes nodes = new Nodes(copy(release + "/stopped"))) {
       for (var node :
           List.of(nodes.start("A", new Sum(), CODEC), nodes.start("B", new Sum(), CODEC))) {
         eventually(() -> assertThat(node.blockedChannels().join()).hasSize(1));
@@ -213,14 +197,18 @@ class FrozenStoresTest {
           """)
   void aStaleStoreStaysRefusedWithoutItsPeer(String lacks, String cause, String advice)
       throws IOException {
-    try (Nodes nodes = new Nodes(copy("33aa115a/lacks-" + lacks))) {
-      assertThat(refusal(nodes.start("A", new Sum(), CODEC), cause)).contains(advice);
+    for (String release : List.of("33aa115a", "1152c5b4")) {
+      Path data = Frozen.copy(release + "/lacks-" + lacks, directory.resolve(release));
+      try (Nodes nodes = new Nodes(data)) {
+        assertThat(refusal(nodes.start("A", new Sum(), CODEC), cause)).contains(advice);
+      }
     }
   }
 
-  @Test
-  void aStoreThatLacksOnlyAStartCanAcceptThatLoss() throws IOException {
-    try (Nodes nodes = new Nodes(copy("33aa115a/lacks-start"))) {
+  @ParameterizedTest
+  @ValueSource(strings = {"33aa115a", "1152c5b4"})
+  void aStoreThatLacksOnlyAStartCanAcceptThatLoss(String release) throws IOException {
+    try (Nodes nodes = new Nodes(copy(release + "/lacks-start"))) {
       String refusal = refusal(nodes.start("A", new Sum(), CODEC), "accept the loss");
       Files.createFile(Path.of(refusal.replaceAll(".*create the file (.+), and restart.*", "$1")));
       var a = nodes.start("A", new Sum(), CODEC);
