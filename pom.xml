@@ -55,7 +55,7 @@
 
   <properties>
     <!-- Cutline's version. VersionTest lists the documents and examples that must show it. -->
-    <revision>0.2.0</revision>
+    <revision>0.3.0</revision>
     <!-- See the profile `addresses`. -->
     <repository.url />
     <!-- The modules that we publish set this to false, and library/bom lists them. -->
@@ -65,9 +65,7 @@
     <!-- A module that has a release archive sets this to false. -->
     <archive.skip>true</archive.skip>
 
-    <!-- The libraries lower this to 21, which many teams still use. Their tests don't have to. -->
     <maven.compiler.release>25</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Makes builds reproducible, byte for byte. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

@@ -21,15 +21,11 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: |
-            21
-            25
+        with: { distribution: temurin, java-version: 25 }
       - uses: actions/setup-node@v6
         with: { node-version: 26 }
       - run: git config --system safe.directory '*'
-      - run: JAVA_21_HOME=$JAVA_HOME_21_X64 .ci/run ${{ matrix.part }}
+      - run: .ci/run ${{ matrix.part }}
 
   macos:
     runs-on: macos-latest

@@ -16,7 +16,6 @@
 
   <properties>
     <module.internal>false</module.internal>
-    <maven.compiler.release>21</maven.compiler.release>
     <mutation.classes>cutline.core.*</mutation.classes>
     <mutation.tests>cutline.core.*</mutation.tests>
     <test.parallel>true</test.parallel>

@@ -16,7 +16,6 @@
 
   <properties>
     <module.internal>false</module.internal>
-    <maven.compiler.release>21</maven.compiler.release>
     <!-- Generated classes run only on the version that they were compiled with, or a later one. So this is the oldest that we support. -->
     <protobuf.version>3.25.8</protobuf.version>
     <mutation.tests>cutline.runtime.*</mutation.tests>

@@ -16,7 +16,6 @@
 
   <properties>
     <module.internal>false</module.internal>
-    <maven.compiler.release>21</maven.compiler.release>
   </properties>
 
   <dependencies>

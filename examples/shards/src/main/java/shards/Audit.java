@@ -31,7 +31,7 @@ record Audit(long dollars, SortedMap<String, List<String>> accounts) {
         dollars = Math.addExact(dollars, payment.dollars());
       } else if (inFlight.message() instanceof Move(String id, Account account)) {
         dollars = Math.addExact(dollars, account.total());
-        accounts.computeIfAbsent("in flight", unused -> new ArrayList<>()).add(id);
+        accounts.computeIfAbsent("in flight", _ -> new ArrayList<>()).add(id);
       }
     }
     return new Audit(dollars, accounts);

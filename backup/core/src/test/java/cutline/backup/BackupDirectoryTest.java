@@ -79,7 +79,8 @@ class BackupDirectoryTest {
   }
 
   private static Map<String, Manifest.Topic> topic(String name, boolean isWhole, String group) {
-    var partition = new Manifest.Partition(0, 0, 0, Map.of(group, 0L), List.of(), Map.of());
+    var partition =
+        new Manifest.Partition(0, 0, 0, Map.of(group, 0L), List.of(), Map.of(), Map.of());
     return Map.of(name, new Manifest.Topic("id", 1, isWhole, 1, Map.of(), List.of(partition)));
   }
 
@@ -166,7 +167,8 @@ class BackupDirectoryTest {
   void keepsTheHistoryOfATopicThatWasCreatedAgain(boolean isWhole, boolean isRead, int deleted)
       throws Exception {
     Map<String, Long> groups = isRead ? Map.of("billing", 0L) : Map.of();
-    var partitions = List.of(new Manifest.Partition(0, 0, 0, groups, List.of(), Map.of()));
+    var partitions =
+        List.of(new Manifest.Partition(0, 0, 0, groups, List.of(), Map.of(), Map.of()));
     var before = new Manifest.Topic("before", 1, isWhole, 0, Map.of(), partitions);
     var after = new Manifest.Topic("after", 1, isWhole, 0, Map.of(), partitions);
     write(1, List.of(), Map.of("audit", before));
@@ -181,7 +183,8 @@ class BackupDirectoryTest {
     groups.replaceAll((_, offset) -> Math.max(offset, start));
     Map<String, Long> lost = new HashMap<>(offsets);
     lost.values().removeIf(offset -> offset >= start);
-    var partitions = List.of(new Manifest.Partition(start, start, 100, groups, List.of(), lost));
+    var partitions =
+        List.of(new Manifest.Partition(start, start, 100, groups, List.of(), lost, Map.of()));
     var topic = new Manifest.Topic(id, 1, false, 100 - start, Map.of(), partitions);
     return write(second, List.of(), Map.of("sales", topic));
   }
@@ -291,8 +294,9 @@ class BackupDirectoryTest {
   void theMetricsCountEachGroupsLostOffsetsInTheNewestBackup(@TempDir Path other) throws Exception {
     var partitions =
         List.of(
-            new Manifest.Partition(50, 50, 60, Map.of(), List.of(), Map.of("mail", 10L)),
-            new Manifest.Partition(7, 7, 9, Map.of(), List.of(), Map.of("mail", 5L, "\"\\\n", 6L)));
+            new Manifest.Partition(50, 50, 60, Map.of(), List.of(), Map.of("mail", 10L), Map.of()),
+            new Manifest.Partition(
+                7, 7, 9, Map.of(), List.of(), Map.of("mail", 5L, "\"\\\n", 6L), Map.of()));
     write(
         1, List.of(), Map.of("sales", new Manifest.Topic("id", 1, false, 0, Map.of(), partitions)));
     Path file = other.resolve("cutline.prom");

@@ -229,11 +229,6 @@ class DumpRestoreIT {
 
     Backup later = servers.take();
     assertThat(servers.refusals(later, SUPERUSER).getFirst()).contains("is not empty");
-    servers.set("\"accept\": [\"unchecked\"]");
-    assertThat(servers.refusals(later, SUPERUSER).getFirst())
-        .contains("remove it", later.manifest().id());
-
-    servers.options.remove("accept");
     assertThat(servers.restore(first, SUPERUSER)).anyMatch(note -> note.contains("loaded by hand"));
   }
 

@@ -478,7 +478,7 @@ class KafkaRulesIT {
         cut.find(Fixture.TIMEOUT);
         assertThat(requireNonNull(cut.topics().get(topic)).partitions())
             .containsExactly(
-                new Manifest.Partition(1, 1, 2, Map.of(name, 1L), List.of(), Map.of()));
+                new Manifest.Partition(1, 1, 2, Map.of(name, 1L), List.of(), Map.of(), Map.of()));
       }
     }
   }

@@ -74,7 +74,11 @@ class FrozenBankIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"133a6700, $369 from B to A", "33aa115a, $270 from B to A", "1152c5b4, $312 from B to A"})
+  @CsvSource({
+    "133a6700, $369 from B to A",
+    "33aa115a, $270 from B to A",
+    "1152c5b4, $312 from B to A"
+  })
   void branchesResumeFromTheirDatabase(String release, String inFlight) throws Exception {
     Path data = copy(release);
     try (PostgresCluster server = new PostgresCluster()) {

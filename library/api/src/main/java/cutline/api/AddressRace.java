@@ -123,7 +123,7 @@ final class AddressRace {
           }
         };
     try {
-      var unused = network.executor().schedule(locked, delay.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = network.executor().schedule(locked, delay.toMillis(), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       // The network has been closed. All attempts then fail at once, so none needs a timer.
     }

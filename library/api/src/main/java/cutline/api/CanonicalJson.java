@@ -49,7 +49,7 @@ final class CanonicalJson {
         JsonFormat.mapper(JsonFormat.factory(/* hasMap= */ true))
             .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING)
             .changeDefaultPropertyInclusion(
-                unused -> JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS));
+                _ -> JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS));
     var unlessZero = JsonInclude.Value.construct(Include.NON_DEFAULT, Include.ALWAYS);
     for (Class<?> primitive : PRIMITIVES) {
       builder.withConfigOverride(primitive, each -> each.setIncludeAsProperty(unlessZero));

@@ -55,11 +55,11 @@ final class Connections {
   }
 
   /** See {@link Node#awaitPeers}. */
-  CompletableFuture<@Nullable Void> awaitAll(Requests<?, ?> requests, Duration timeout) {
+  CompletableFuture<@Nullable Void> awaitAll(PendingCalls<?, ?> calls, Duration timeout) {
     CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
     waiting.add(ready);
     endWaitIfComplete();
-    requests.whileOverdue(
+    calls.whileOverdue(
         ready,
         timeout,
         () -> {

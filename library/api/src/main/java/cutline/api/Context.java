@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.util.SortedMap;
 
 /**
- * Lets an application send messages, make and answer requests, use its keyed state and set timers.
- * Use a context only during the call that it was passed to, and only on the same thread. Outside a
- * call, for example in an {@link #afterCommit} action, its maps and all methods that change
- * something throw an {@link IllegalStateException}.
+ * Lets an application send messages, reply to clients, make requests, use its keyed state and set
+ * timers. Use a context only during the call that it was passed to, and only on the same thread.
+ * Outside a call, for example in an {@link #afterCommit} action, its maps and all methods that
+ * change something throw an {@link IllegalStateException}.
  */
 public interface Context<M> {
 
@@ -24,9 +24,7 @@ public interface Context<M> {
   void send(String to, M message);
 
   /** Returns the name of this node. */
-  default String name() {
-    throw new UnsupportedOperationException("this context has no name");
-  }
+  String name();
 
   /**
    * Replies to the client's {@linkplain Node#request request} with this key, once the current call
@@ -35,9 +33,7 @@ public interface Context<M> {
    *
    * @throws IllegalArgumentException if the encoded reply is larger than 55 KiB
    */
-  default void reply(String key, M reply) {
-    throw new UnsupportedOperationException("this context can't reply");
-  }
+  void reply(String key, M reply);
 
   /**
    * Makes a request to a {@linkplain NodeBuilder#service service}. Once the current call is
@@ -53,9 +49,7 @@ public interface Context<M> {
    * @throws IllegalArgumentException if there is no such service, the key is invalid, or the
    *     encoded request is larger than 55 KiB
    */
-  default void request(String service, String key, M request) {
-    throw new UnsupportedOperationException("this context has no services");
-  }
+  void request(String service, String key, M request);
 
   /**
    * Returns whether there is a connection to a peer now. You can send messages without one, and a

@@ -51,7 +51,7 @@ final class JsonContent {
       } else if (json.nextToken() != JsonToken.VALUE_NULL) { // Null is like a missing field.
         String name = json.currentName();
         Object field = aliases.contains(name) ? "" : zonedTimeOrText(name);
-        fields.computeIfAbsent(field, unused -> new JsonContent(aliases)).count(json, change);
+        fields.computeIfAbsent(field, _ -> new JsonContent(aliases)).count(json, change);
       }
     }
   }

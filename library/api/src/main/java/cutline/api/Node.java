@@ -53,13 +53,14 @@ import org.jspecify.annotations.Nullable;
  * <p>All methods are thread-safe, but the application itself must not call them.
  *
  * <p>After a start, the node confirms nothing until its peers have verified its store; see {@link
- * NodeBuilder#start}. A request waits up to 10 seconds for that, in addition to any timeout of its
+ * NodeBuilder#start}. A call waits up to 10 seconds for that, in addition to any timeout of its
  * own, and is then refused with {@link Reason#PEER_OFFLINE}.
  *
- * <p>At most 131,072 requests can be pending. Further ones are refused with {@link Reason#BUSY}.
+ * <p>At most 131,072 calls can be pending, including requests, snapshots and restores. Further ones
+ * are refused with {@link Reason#BUSY}.
  *
- * <p>If a future fails with an {@link OutcomeUnknownException}, the request may or may not have
- * taken effect. After any other failure, nothing has changed: either the node has thrown a {@link
+ * <p>If a future fails with an {@link OutcomeUnknownException}, the call may or may not have taken
+ * effect. After any other failure, nothing has changed: either the node has thrown a {@link
  * RefusedException}, or your own code has thrown an exception.
  *
  * @param <S> the type of the application's state
@@ -82,7 +83,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   private final Network network;
   private final Engine<S, M> engine;
   private final NodeDriver driver;
-  private final Requests<S, M> requests;
+  private final PendingCalls<S, M> calls;
   private final SnapshotActions<S, M> snapshotActions;
   private final Snapshots<S, M> snapshots;
   private final Connections connections;
@@ -122,8 +123,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
             transport,
             new Listener(),
             ticker.nanos());
-    requests = new Requests<>(engine);
-    snapshotActions = new SnapshotActions<>(engine, watchdog, requests);
+    calls = new PendingCalls<>(engine);
+    snapshotActions = new SnapshotActions<>(engine, watchdog, calls);
     snapshots = new Snapshots<>(snapshotActions, codec, others, () -> UUID.randomUUID().toString());
     watchdog.attach(engine, this::stop);
     endpoint.attach(engine);
@@ -147,12 +148,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    */
   public <T extends @Nullable Object> CompletableFuture<T> call(
       BiFunction<A, Context<M>, T> action) {
-    return requests.change(access -> action.apply(application, Adapters.toApi(access, CLOCK)));
+    return calls.change(access -> action.apply(application, Adapters.toApi(access, CLOCK)));
   }
 
   /** Like {@link #call}, for an action without a result. */
   public CompletableFuture<@Nullable Void> run(BiConsumer<A, Context<M>> action) {
-    return requests.apply(access -> action.accept(application, Adapters.toApi(access, CLOCK)));
+    return calls.apply(access -> action.accept(application, Adapters.toApi(access, CLOCK)));
   }
 
   /**
@@ -174,7 +175,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * @throws IllegalArgumentException if the timeout is out of range
    */
   public CompletableFuture<M> request(String key, M message, Duration timeout) {
-    return requests.ask(key, message, timeout);
+    return calls.ask(key, message, timeout);
   }
 
   /**
@@ -187,7 +188,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     an eighth of the heap
    */
   public CompletableFuture<List<Request<M>>> forgotten() {
-    return requests.read(access -> SavedRequests.forgotten(access, codec));
+    return calls.read(access -> SavedRequests.forgotten(access, codec));
   }
 
   /**
@@ -199,7 +200,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     timeout expires
    */
   public CompletableFuture<@Nullable Void> awaitPeers(Duration timeout) {
-    return requests.query(Need.NOTHING, () -> connections.awaitAll(requests, timeout));
+    return calls.query(Need.NOTHING, () -> connections.awaitAll(calls, timeout));
   }
 
   /** Returns the names of the nodes that this node is connected to now, sorted. */
@@ -218,7 +219,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     fails, the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<GlobalSnapshot<S, M>> snapshot(Duration timeout) {
-    return requests.query(
+    return calls.query(
         Need.CURRENT_STATE, () -> snapshots.snapshot(timeout).thenApply(this::recordSnapshotTime));
   }
 
@@ -232,7 +233,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     snapshot fails, the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<String> checkpoint(Duration timeout) {
-    return requests.query(
+    return calls.query(
         Need.CURRENT_STATE,
         () -> snapshots.checkpoint(timeout).thenApply(this::recordSnapshotTime));
   }
@@ -251,7 +252,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * restore, a node may list a snapshot only once it has reconnected to that snapshot's initiator.
    */
   public CompletableFuture<List<String>> restorable() {
-    return requests.read(access -> access.restorable().stream().map(TaggedId::toString).toList());
+    return calls.read(access -> access.restorable().stream().map(TaggedId::toString).toList());
   }
 
   /**
@@ -265,12 +266,12 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     changes, and the future fails with a {@link RefusedException} that says why
    */
   public CompletableFuture<@Nullable Void> restore(String snapshot) {
-    return requests.command(() -> snapshots.restore(snapshot));
+    return calls.command(() -> snapshots.restore(snapshot));
   }
 
   /** Returns the channels to this node that are blocked, sorted by sender. */
   public CompletableFuture<List<BlockedChannel<M>>> blockedChannels() {
-    return requests.read(access -> access.blockedMessages().stream().map(Adapters::toApi).toList());
+    return calls.read(access -> access.blockedMessages().stream().map(Adapters::toApi).toList());
   }
 
   /**
@@ -282,7 +283,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * @return a future that fails with a {@link RefusedException} if there is no such message
    */
   public CompletableFuture<byte[]> blockedBytes(String id) {
-    return requests.read(access -> Adapters.bytesOf(id, access.blockedMessages()));
+    return calls.read(access -> Adapters.bytesOf(id, access.blockedMessages()));
   }
 
   /**
@@ -293,7 +294,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     the delivery fails again
    */
   public CompletableFuture<@Nullable Void> retry(String id) {
-    return requests.apply(access -> access.retry(id));
+    return calls.apply(access -> access.retry(id));
   }
 
   /**
@@ -304,7 +305,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * @return a future that fails with a {@link RefusedException} if there is no such message
    */
   public CompletableFuture<@Nullable Void> drop(String id) {
-    return requests.apply(access -> access.drop(id));
+    return calls.apply(access -> access.drop(id));
   }
 
   /**
@@ -313,7 +314,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * get rid of it, call {@link Context#cancelTimer}.
    */
   public CompletableFuture<SortedMap<String, String>> blockedTimers() {
-    return requests.read(NodeAccess::blockedTimers);
+    return calls.read(NodeAccess::blockedTimers);
   }
 
   /**
@@ -323,7 +324,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    *     blocked
    */
   public CompletableFuture<@Nullable Void> retryTimer(String key) {
-    return requests.apply(access -> access.retryTimer(key));
+    return calls.apply(access -> access.retryTimer(key));
   }
 
   /**
@@ -350,11 +351,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * that says why.
    */
   public CompletableFuture<@Nullable Void> ended() {
-    return requests.ended();
+    return calls.ended();
   }
 
   /**
-   * Stops the node. It refuses the requests that haven't begun with {@link Reason#STOPPED}, and
+   * Stops the node. It refuses the calls that haven't begun with {@link Reason#STOPPED}, and
    * finishes the others, except for snapshots. If your code {@linkplain NodeBuilder#hangTimeout
    * hangs}, its call is undone and refused, too. An outcome stays unknown only if the store doesn't
    * answer within five seconds, or a restore can't finish.
@@ -384,7 +385,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   }
 
   private void end(String reason, boolean isFailure, boolean freesResources) {
-    var unused = driver.stop();
+    var _ = driver.stop();
     watchdog.close();
     engine.admission().stop(reason);
     OutcomeUnknownException unknown = new OutcomeUnknownException(reason);
@@ -398,7 +399,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
       }
     } finally {
       connections.clear();
-      requests.end(reason, isFailure);
+      calls.end(reason, isFailure);
     }
   }
 
@@ -436,18 +437,18 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     }
 
     @Override
-    public boolean needsContent(String request) {
-      return snapshots.needsContent(request);
+    public boolean needsContent(String requestId) {
+      return snapshots.needsContent(requestId);
     }
 
     @Override
-    public void decided(String request, DecidedSnapshot<S, M> decided) {
-      snapshots.decided(request, decided);
+    public void decided(String requestId, DecidedSnapshot<S, M> decided) {
+      snapshots.decided(requestId, decided);
     }
 
     @Override
-    public void restoreEnded(String request, @Nullable String failure) {
-      snapshots.restoreEnded(request, failure);
+    public void restoreEnded(String requestId, @Nullable String failure) {
+      snapshots.restoreEnded(requestId, failure);
     }
 
     @Override

@@ -129,7 +129,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * tables.
    *
    * <p>The node keeps one connection, and ends it physically when it is closed. While the database
-   * is unavailable, pending requests wait, even reads, and new ones are refused with {@link
+   * is unavailable, pending calls wait, even reads, and new ones are refused with {@link
    * RefusedException.Reason#STORE_UNAVAILABLE}. That includes any failure to connect again, such as
    * a rejected password. Only the first connection must succeed at once.
    *
@@ -317,7 +317,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
    * <p>If the store hasn't moved, or is {@linkplain #inMemory in memory}, the check skips peers
    * that it can't reach. If the store is new, has only run without peers, or was copied, reloaded
    * or promoted, the check waits for every peer. If a peer reports that the store is stale, all
-   * requests are refused with {@link RefusedException.Reason#OUTDATED_STATE}.
+   * calls are refused with {@link RefusedException.Reason#OUTDATED_STATE}.
    *
    * <p>Without {@link #tls}, nodes on the same machine accept each other only if they run as the
    * same user. They prove it with the secret in {@code ~/.cutline/key}, which this method creates

@@ -1,9 +1,9 @@
 package cutline.api;
 
-/** Thrown if a node can't carry out a request. Nothing has changed, so it's safe to try again. */
+/** Thrown if a node can't carry out a call. Nothing has changed, so it's safe to try again. */
 public final class RefusedException extends RuntimeException {
 
-  /** Why a request was refused. */
+  /** Why a call was refused. */
   public enum Reason {
     /**
      * Too many calls are waiting, kept replies fill their share of the heap, a restore or too many
@@ -13,7 +13,8 @@ public final class RefusedException extends RuntimeException {
     BUSY,
     /**
      * The receiver hasn't acknowledged 65,536 messages, or 64 MiB, a service hasn't answered as
-     * many requests, or the receiver's replies have filled another channel. Try again later.
+     * many requests, or the receiver's follow-ups (the messages that it sends from {@link
+     * Application#deliver}) have filled another channel. Try again later.
      */
     CHANNEL_FULL,
     /** This node's disk is full. The node continues by itself once there is room. */
@@ -21,7 +22,7 @@ public final class RefusedException extends RuntimeException {
     /** This node is waiting for its database, and continues by itself once that is back. */
     STORE_UNAVAILABLE,
     /**
-     * The request needs all nodes, but some aren't connected, or they haven't {@linkplain
+     * The call needs all nodes, but some aren't connected, or they haven't {@linkplain
      * NodeBuilder#start verified} this node's store yet. The message names them. See {@link
      * Node#awaitPeers}.
      */

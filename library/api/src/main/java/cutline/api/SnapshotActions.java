@@ -22,15 +22,15 @@ final class SnapshotActions<S, M> implements Snapshots.Actions<S, M> {
 
   private final Engine<S, M> engine;
   private final Watchdog watchdog;
-  private final Requests<S, M> requests;
+  private final PendingCalls<S, M> calls;
 
   /** The results of the snapshots and restores whose start is committed. */
   private final Set<CompletableFuture<?>> underWay = ConcurrentHashMap.newKeySet();
 
-  SnapshotActions(Engine<S, M> engine, Watchdog watchdog, Requests<S, M> requests) {
+  SnapshotActions(Engine<S, M> engine, Watchdog watchdog, PendingCalls<S, M> calls) {
     this.engine = engine;
     this.watchdog = watchdog;
-    this.requests = requests;
+    this.calls = calls;
   }
 
   @Override
@@ -38,7 +38,7 @@ final class SnapshotActions<S, M> implements Snapshots.Actions<S, M> {
     if (failIfStoreWaits(result)) {
       return;
     }
-    var unused =
+    var _ =
         engine
             .call(
                 Need.CURRENT_STATE,
@@ -55,7 +55,7 @@ final class SnapshotActions<S, M> implements Snapshots.Actions<S, M> {
 
   private void track(CompletableFuture<?> result) {
     underWay.add(result);
-    var unused = result.whenComplete((value, failure) -> underWay.remove(result));
+    var _ = result.whenComplete((value, failure) -> underWay.remove(result));
   }
 
   /** Ends the snapshots and restores that may have taken effect. */
@@ -65,7 +65,7 @@ final class SnapshotActions<S, M> implements Snapshots.Actions<S, M> {
 
   @Override
   public void failIfStuck(CompletableFuture<?> future, Duration timeout) {
-    requests.whileOverdue(
+    calls.whileOverdue(
         future,
         timeout,
         () -> {

@@ -95,7 +95,7 @@ final class WarmUp<T> implements Application<T, T> {
         endpoint.getValue().attach(engines.getLast());
       }
       engines.forEach(engine -> drivers.add(new NodeDriver("warm-up", engine, Ticker.system())));
-      var unused =
+      var _ =
           engines
               .getFirst()
               .call(

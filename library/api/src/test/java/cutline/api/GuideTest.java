@@ -40,7 +40,7 @@ class GuideTest {
     String java = System.getProperty("java.home") + "/bin/java";
     String classes = System.getProperty("java.class.path");
     Process program =
-        new ProcessBuilder(java, "--source", "21", "-cp", classes, "Program.java")
+        new ProcessBuilder(java, "-cp", classes, "Program.java")
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
@@ -83,7 +83,7 @@ class GuideTest {
     String classes = System.getProperty("java.class.path");
     int status =
         ToolProvider.getSystemJavaCompiler()
-            .run(null, null, errors, "--release", "21", "-cp", classes, file.toString());
+            .run(null, null, errors, "-cp", classes, file.toString());
     assertThat(status).as("%s", errors).isZero();
   }
 }

@@ -56,7 +56,7 @@ public final class Assembly<S, M> {
     reports.put(process, report);
     return switch (report) {
       case FailedReport<S, M> failed -> abort(failed.reason());
-      case LocalSnapshot<S, M> unused -> missing.isEmpty() ? conclude() : null;
+      case LocalSnapshot<S, M> _ -> missing.isEmpty() ? conclude() : null;
     };
   }
 

@@ -1,9 +1,9 @@
 package cutline.core;
 
 /**
- * The actions that a {@link SnapshotMachine} requests from its driver, which is the code that
- * passes events to the machine. The driver must carry out the actions in the order of the calls,
- * and finish them before it passes in the next event.
+ * The actions that a {@link SnapshotMachine} needs from its driver, which is the code that passes
+ * events to the machine. The driver must carry out the actions in the order of the calls, and
+ * finish them before it passes in the next event.
  *
  * <p><b>Persist before send:</b> nothing, not even an acknowledgement, may leave the process until
  * all earlier actions are durable.

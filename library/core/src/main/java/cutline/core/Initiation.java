@@ -1,6 +1,6 @@
 package cutline.core;
 
-/** The answer to a request to start a snapshot. */
+/** The result of an attempt to start a snapshot. */
 public sealed interface Initiation {
 
   /** The initiator has recorded its state and sent its markers. */

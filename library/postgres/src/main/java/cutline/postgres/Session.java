@@ -161,7 +161,7 @@ final class Session implements AutoCloseable {
 
   private void sendHeartbeat() {
     try {
-      var unused = connection.join().isValid(0);
+      var _ = connection.join().isValid(0);
     } catch (SQLException e) {
       // If the connection is broken, the next statement fails, too, and reports the outage.
     } finally {
@@ -213,7 +213,7 @@ final class Session implements AutoCloseable {
   /** Ends the connection in the background, even one that the driver makes later. */
   @Override
   public void close() {
-    var unused =
+    var _ =
         connection.thenAcceptAsync(Session::end, task -> Thread.ofPlatform().daemon().start(task));
     thread.shutdownNow();
   }

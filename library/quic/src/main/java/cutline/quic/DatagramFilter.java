@@ -54,7 +54,7 @@ final class DatagramFilter extends ChannelDuplexHandler {
     openIds.add(admitted);
     connection
         .closeFuture()
-        .addListener(unused -> {
+        .addListener(_ -> {
           peers.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
           openIds.remove(admitted);
         });

@@ -421,9 +421,9 @@ abstract class QuicConnection extends NettyConnection {
   protected final void failed(Throwable cause) {
     super.failed(
         switch (cause) {
-          case QuicException unused -> new CorruptedFrameException(cause);
-          case SSLPeerUnverifiedException unused -> cause;
-          case SSLException unused -> new SSLException(QuicTls.UNTRUSTED);
+          case QuicException _ -> new CorruptedFrameException(cause);
+          case SSLPeerUnverifiedException _ -> cause;
+          case SSLException _ -> new SSLException(QuicTls.UNTRUSTED);
           default -> cause;
         });
   }

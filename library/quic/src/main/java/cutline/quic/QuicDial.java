@@ -52,7 +52,7 @@ final class QuicDial extends ChannelInboundHandlerAdapter {
         .addListener((Future<QuicChannel> connected) -> {
           if (connected.isSuccess()) {
             answered = true;
-            connected.getNow().closeFuture().addListener(unused -> socket.close());
+            connected.getNow().closeFuture().addListener(_ -> socket.close());
             connected.getNow().pipeline().get(DialedConnection.class).begin();
           } else {
             fail(connected.cause());
@@ -63,24 +63,24 @@ final class QuicDial extends ChannelInboundHandlerAdapter {
 
   private DialFailure whyNot(Throwable cause) {
     return switch (cause) {
-      case PortUnreachableException unused -> DialFailure.absent("nothing is listening at " + peer);
-      case ConnectTimeoutException unused ->
+      case PortUnreachableException _ -> DialFailure.absent("nothing is listening at " + peer);
+      case ConnectTimeoutException _ ->
           DialFailure.of(
               peer
                   + " did not answer within "
                   + limits.connect().toMillis()
                   + " ms"
                   + addressAdvice());
-      case NoRouteToHostException unused ->
+      case NoRouteToHostException _ ->
           DialFailure.of(
               "there is no route to "
                   + peer
                   + " (is its machine off, or has its address changed?)");
-      case ClosedChannelException unused ->
+      case ClosedChannelException _ ->
           DialFailure.of(
               peer
                   + " closed the connection before answering (does it run another version of Cutline?)");
-      case SSLException unused -> DialFailure.of(peer + ": " + QuicTls.UNTRUSTED);
+      case SSLException _ -> DialFailure.of(peer + ": " + QuicTls.UNTRUSTED);
       default -> DialFailure.of("cannot reach " + peer + ": " + cause.getMessage());
     };
   }

@@ -27,12 +27,11 @@ import java.util.stream.Stream;
  *
  * <p>RocksDB's own checks can't replace this class and its parsers. Even with {@code
  * AbsoluteConsistency}, {@code track_and_verify_wals} and {@code
- * track_and_verify_wals_in_manifest}, RocksDB 11.8 fails our tests in two ways:
+ * track_and_verify_wals_in_manifest}, RocksDB 11.14 fails in two ways:
  *
  * <ul>
- *   <li>It opens a store with wrong contents if the manifest is truncated, or if the manifest or a
- *       log is an older one or comes from another store. {@link Manifest} and {@link
- *       WriteAheadLogs} detect this ({@code RandomDamageTest}).
+ *   <li>It opens a store with wrong contents if a log is an older one, or comes from another store.
+ *       {@link Manifest} and {@link WriteAheadLogs} detect this ({@code RandomDamageTest}).
  *   <li>It refuses a store whose last commit was interrupted by a power cut. The tolerant mode
  *       still refuses some of these stores, and drops the end of a truncated log without a warning.
  *       {@link WriteAheadLog} tells an interrupted commit from damage ({@code PowerLossTest}).

@@ -146,10 +146,10 @@ final class NativeLibrary {
     } finally {
       try (var files = Files.list(directory)) {
         for (Path file : files.toList()) {
-          var unused = file.toFile().delete(); // Windows can't delete a library that is in use.
+          var _ = file.toFile().delete(); // Windows can't delete a library that is in use.
         }
       }
-      var unused = directory.toFile().delete();
+      var _ = directory.toFile().delete();
     }
   }
 }

@@ -91,7 +91,7 @@ public final class RocksDbStore implements Store {
    * @throws StoreException if the store cannot be opened with all committed data
    */
   public static RocksDbStore open(Path directory, Consumer<String> report) throws StoreException {
-    return open(directory, report, unused -> {});
+    return open(directory, report, _ -> {});
   }
 
   static RocksDbStore open(Path directory, Consumer<String> report, Consumer<Options> changes)
@@ -278,7 +278,7 @@ public final class RocksDbStore implements Store {
   synchronized RocksDbStore reopen(Consumer<String> report) throws StoreException {
     closeDatabase();
     try {
-      RocksDbStore next = recover(directory, location, report, unused -> {}, false);
+      RocksDbStore next = recover(directory, location, report, _ -> {}, false);
       next.isAtRecordedLocation = isAtRecordedLocation;
       next.hasAcceptedLoss = hasAcceptedLoss;
       return next;

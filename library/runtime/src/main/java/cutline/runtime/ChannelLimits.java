@@ -7,8 +7,8 @@ package cutline.runtime;
  *
  * @param inMemory how many unacknowledged entries the sender keeps in memory; the others are only
  *     in its store
- * @param backlog how many unacknowledged messages make the sender refuse new work; replies are
- *     never refused
+ * @param backlog how many unacknowledged messages make the sender refuse new work; follow-ups (the
+ *     messages that a handler sends) are never refused
  * @param undelivered how many messages the receiver stores for a blocked channel; the others stay
  *     with the sender
  */

@@ -15,7 +15,7 @@ public record DueTime(long nanos) {
 
   /** Throws an {@link IllegalArgumentException} if the name of a map is reserved. */
   public static void requireOtherMap(String name) {
-    if (name.equals(MAP) || RequestMaps.isReserved(name)) {
+    if (name.equals(MAP) || ReservedMaps.isReserved(name)) {
       throw new IllegalArgumentException(
           "the name '%s' is reserved: choose another for your keyed state".formatted(name));
     }

@@ -1,12 +1,12 @@
 package cutline.runtime;
 
 /**
- * Thrown if a request can't be carried out now, for example because a channel is full or a process
- * is offline. Nothing has changed, so it's safe to try again.
+ * Thrown if a call can't be carried out now, for example because a channel is full or a process is
+ * offline. Nothing has changed, so it's safe to try again.
  */
 public final class EngineRefusedException extends RuntimeException {
 
-  /** Why a request was refused. */
+  /** Why a call was refused. */
   public enum Kind {
     /** Other snapshots or a restore must end first, or a peer must catch up. */
     BUSY,
@@ -42,12 +42,12 @@ public final class EngineRefusedException extends RuntimeException {
     this.kind = kind;
   }
 
-  /** Returns why the request was refused, for programs. */
+  /** Returns why the call was refused, for programs. */
   public Kind kind() {
     return kind;
   }
 
-  /** Returns why the request was refused, for people. */
+  /** Returns why the call was refused, for people. */
   public String sentence() {
     return String.valueOf(getMessage());
   }

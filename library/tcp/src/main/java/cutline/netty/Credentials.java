@@ -92,7 +92,7 @@ public final class Credentials {
   public <T> Supplier<T> current(Callable<T> maker) {
     Current<T> current = new Current<>(maker);
     // Build the object now, not when a connection is waiting for it.
-    var unused = current.get();
+    var _ = current.get();
     return current;
   }
 
@@ -167,7 +167,7 @@ public final class Credentials {
     Supplier<SslContext> latest = current(this::client);
     return () -> {
       // Read renewed files even if no connection has needed them yet.
-      var unused = latest.get();
+      var _ = latest.get();
       warn();
     };
   }

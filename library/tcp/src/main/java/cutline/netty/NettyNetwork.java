@@ -74,7 +74,7 @@ public abstract class NettyNetwork implements Network {
         new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers);
     dialed = connections();
     if (warning != null) {
-      var unused = group.next().scheduleAtFixedRate(warning, 0, 1, TimeUnit.DAYS);
+      var _ = group.next().scheduleAtFixedRate(warning, 0, 1, TimeUnit.DAYS);
     }
   }
 
@@ -83,7 +83,7 @@ public abstract class NettyNetwork implements Network {
    * credentials.
    */
   public final void requireSameUser(UserKey shared) throws IOException {
-    var unused = shared.sign(new byte[0]); // An unusable key must fail early.
+    var _ = shared.sign(new byte[0]); // An unusable key must fail early.
     key = hasCredentials ? null : shared;
   }
 

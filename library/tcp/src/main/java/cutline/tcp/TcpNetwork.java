@@ -136,10 +136,10 @@ public final class TcpNetwork extends NettyNetwork {
 
   private DialFailure whyNot(String peer, Throwable cause) {
     return switch (cause) {
-      case ConnectTimeoutException unused ->
+      case ConnectTimeoutException _ ->
           DialFailure.of(peer + " did not answer within " + limits.connect().toMillis() + " ms");
-      case ConnectException unused -> DialFailure.absent("nothing is listening at " + peer);
-      case NoRouteToHostException unused ->
+      case ConnectException _ -> DialFailure.absent("nothing is listening at " + peer);
+      case NoRouteToHostException _ ->
           DialFailure.of(
               "there is no route to "
                   + peer

@@ -280,7 +280,7 @@ final class Faults<S, M> {
     if (initiator.isActive()) {
       long began = world.scheduler.now();
       // A snapshot may fail amid the faults. Rules run later, because the node is in its step.
-      var unused =
+      var _ =
           initiator
               .driver()
               .snapshot(SNAPSHOT_TIMEOUT)
@@ -298,7 +298,7 @@ final class Faults<S, M> {
   private void restore(Random random) {
     TestNode<S, M, ?> coordinator = any(random);
     if (restorable != null && coordinator.isActive()) {
-      var unused = coordinator.driver().restore(restorable); // It may fail, too.
+      var _ = coordinator.driver().restore(restorable); // It may fail, too.
     }
   }
 

@@ -32,7 +32,7 @@ final class Run<S, M> {
     try {
       new Run<>(world).run(setUp);
     } catch (Exception | AssertionError e) {
-      var unused = world.fail("the test throws " + e, e);
+      var _ = world.fail("the test throws " + e, e);
     }
   }
 
@@ -43,7 +43,7 @@ final class Run<S, M> {
     }
     world.tally.hasWorkload |= scenario.requests > 0;
     world.tally.needsSnapshots |= !scenario.always.isEmpty();
-    world.beginRequest();
+    world.beginCall();
     world.faults = faults;
     Rollout<S, M> rollout = new Rollout<>(world, scenario, faults);
     for (int number = 0; number < scenario.requests; number++) {

@@ -30,7 +30,7 @@ final class Steps {
 
   void add(String kind, long time, String text) {
     byKind
-        .computeIfAbsent(kind, unused -> new ArrayDeque<>())
+        .computeIfAbsent(kind, _ -> new ArrayDeque<>())
         .add(new Step(count++, time, Untrusted.line(text)));
     if (count > MAX_KEPT) {
       Collections.max(byKind.values(), Comparator.comparingInt(Deque::size)).remove();

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node in a {@link TestSystem}. Its methods are like those of {@link Node}, but most return
  * results instead of futures, and throw the exceptions that those futures fail with. While the node
- * is down, requests throw a {@link RefusedException}. While a seed has paused it, they wait.
+ * is down, calls throw a {@link RefusedException}. While a seed has paused it, they wait.
  *
  * <p>Applications and their {@link Context#afterCommit} actions may call only {@link #runLater} and
  * {@link TestSystem#later}.
@@ -45,7 +45,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration MAX_RETRY_PAUSE = Duration.ofMinutes(1);
 
-  /** Each waiting request takes room on the stack, so a wait ends early beyond this. */
+  /** Each waiting call takes room on the stack, so a wait ends early beyond this. */
   static final int MAX_WAITING = 20;
 
   private enum Status {
@@ -139,7 +139,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
         world.scheduler.after(
             delay, () -> reply.completeExceptionally(Adapters.noReply(key, timeout)));
     // The test's callbacks may make requests, so they must not run within the node's step.
-    var unused =
+    var _ =
         reply.whenComplete((value, failure) -> {
           world.scheduler.cancel(expiry);
           Runnable end =
@@ -157,7 +157,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
 
   /** Like {@link Node#forgotten}. */
   public List<Request<M>> forgotten() {
-    return running().request(access -> SavedRequests.forgotten(access, world.codec));
+    return running().commit(access -> SavedRequests.forgotten(access, world.codec));
   }
 
   /**
@@ -250,7 +250,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
 
   /** Returns a copy of one of the node's {@linkplain Context#keyedState maps}. */
   public <V> SortedMap<String, V> keyedState(String map, Class<V> type) {
-    return running().request(access -> new TreeMap<>(access.keyedState(map, type)));
+    return running().commit(access -> new TreeMap<>(access.keyedState(map, type)));
   }
 
   /**
@@ -277,7 +277,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
 
   /** Kills the node, which keeps only what it has committed. Does nothing if the node is down. */
   public void crash() {
-    world.beginRequest();
+    world.beginCall();
     if (isRunning()) {
       driver().crash("");
     }
@@ -320,7 +320,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
   /**
    * Freezes the node, as a garbage collector or a hypervisor may, while the clock runs on. Its
    * peers stay connected. Messages, answers and timers wait until you {@link #resume} it, and a
-   * request throws an {@link IllegalStateException}, because it would wait forever.
+   * call throws an {@link IllegalStateException}, because it would wait forever.
    *
    * @throws RefusedException if the node is down
    */
@@ -344,7 +344,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
    * node's overdue timers.
    */
   public void resume() {
-    world.beginRequest();
+    world.beginCall();
     if (isPaused()) {
       status = Status.RUNNING;
       world.log("resume", name + " resumes");
@@ -401,7 +401,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
     return latest;
   }
 
-  /** Waits until the node can take a request. */
+  /** Waits until the node can take a call. */
   private VirtualDriver<S, M, A> running() {
     awaitResume();
     return alive();
@@ -414,12 +414,12 @@ public final class TestNode<S, M, A extends Application<S, M>> {
     resumeIfPausedBySeed();
     if (isPaused()) {
       throw new IllegalStateException(
-          name + " is paused, so a request would wait forever: resume it first");
+          name + " is paused, so a call would wait forever: resume it first");
     }
   }
 
   private VirtualDriver<S, M, A> alive() {
-    world.beginRequest();
+    world.beginCall();
     if (!isRunning()) {
       throw new RefusedException(RefusedException.Reason.STOPPED, name + " is down");
     }

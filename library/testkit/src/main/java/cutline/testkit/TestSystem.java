@@ -143,7 +143,7 @@ public final class TestSystem<S, M> {
    * order. The new node is down until then.
    *
    * <p>As in production, the new node starts with an empty store, and confirms nothing until it has
-   * been connected to all others. Meanwhile, a request to it lets up to 10 seconds pass, in which
+   * been connected to all others. Meanwhile, a call to it lets up to 10 seconds pass, in which
    * messages are delivered, and then throws a {@link RefusedException}. Snapshots and restores fail
    * until all nodes have restarted and connected again, so call {@link #deliver} first. Earlier
    * snapshots can no longer be restored.
@@ -195,8 +195,8 @@ public final class TestSystem<S, M> {
   }
 
   /**
-   * Delivers the messages in flight, and their replies, until none is left. Messages wait if their
-   * sender or receiver is down or paused, or their connection is cut. The clock stands still,
+   * Delivers the messages in flight, and their follow-ups, until none is left. Messages wait if
+   * their sender or receiver is down or paused, or their connection is cut. The clock stands still,
    * unless nodes must connect again after a restart or a cut, which takes up to a second.
    */
   public void deliver() {
@@ -234,7 +234,7 @@ public final class TestSystem<S, M> {
   }
 
   private void requirePair(String node, String other) {
-    world.beginRequest();
+    world.beginCall();
     if (node.equals(other) || !world.nodes.containsKey(node) || !world.nodes.containsKey(other)) {
       throw new IllegalArgumentException(
           "%s and %s must be two of the nodes %s".formatted(node, other, world.nodes.keySet()));

@@ -3,7 +3,7 @@ package cutline.testkit;
 import cutline.api.Application;
 import cutline.api.Context;
 import cutline.runtime.DueTime;
-import cutline.runtime.RequestMaps;
+import cutline.runtime.ReservedMaps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -173,7 +173,7 @@ final class Tracer<S, M> implements Application<S, M> {
     }
 
     void noteWrite(String entry, @Nullable Object value) {
-      if (!DueTime.isTimer(entry) && !RequestMaps.isReserved(entry) && text.length() < MAX_TEXT) {
+      if (!DueTime.isTimer(entry) && !ReservedMaps.isReserved(entry) && text.length() < MAX_TEXT) {
         text.append(value == null ? ", removes " : ", sets ");
         int space = entry.indexOf(' ');
         text.append(entry, 0, space)

@@ -65,8 +65,10 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
   final Set<String> peers;
   private final Set<String> connected = new TreeSet<>();
 
-  /** The snapshots, restores and replies that have been requested, and may not have ended yet. */
-  private final Set<CompletableFuture<?>> requests = new LinkedHashSet<>();
+  /**
+   * The snapshots, restores and replies that somebody waits for, and that may not have ended yet.
+   */
+  private final Set<CompletableFuture<?>> awaited = new LinkedHashSet<>();
 
   private boolean isRunning = true;
 
@@ -189,7 +191,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
       cancelStep();
       world.network.leave(name);
       owner.crashed(when);
-      List.copyOf(requests).forEach(request -> request.completeExceptionally(outcomeUnknown()));
+      List.copyOf(awaited).forEach(future -> future.completeExceptionally(outcomeUnknown()));
     }
   }
 
@@ -198,7 +200,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
   }
 
   /** Runs an action now, and returns its result once that is committed. */
-  <T extends @Nullable Object> T request(Function<NodeAccess<S, M>, T> action) {
+  <T extends @Nullable Object> T commit(Function<NodeAccess<S, M>, T> action) {
     boolean mustWait = owner.hasNewStore;
     if (mustWait && world.depth >= TestNode.MAX_WAITING) {
       throw new RefusedException(RefusedException.Reason.BUSY, "too many calls wait for " + name);
@@ -208,7 +210,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
       if (!isRunning) {
         throw outcomeUnknown();
       } else if (owner.isPaused()) {
-        owner.awaitResume(); // The action is already in the mailbox, so requests keep their order.
+        owner.awaitResume(); // The action is already in the mailbox, so calls keep their order.
       } else if (mustWait) {
         world.runUntil(
             () -> result.isDone() || !owner.isActive(), Waits.MAX_SETTLING_TIME.toNanos());
@@ -232,7 +234,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
   }
 
   private <T extends @Nullable Object> T change(Function<NodeAccess<S, M>, T> action) {
-    return request(access -> {
+    return commit(access -> {
       EngineRefusedException refusal = engine.admission().ifRestoring();
       if (refusal != null) {
         throw refusal;
@@ -252,17 +254,17 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
     return reply;
   }
 
-  private void track(CompletableFuture<?> request) {
-    requests.add(request);
-    var unused = request.whenComplete((result, failure) -> requests.remove(request));
+  private void track(CompletableFuture<?> future) {
+    awaited.add(future);
+    var _ = future.whenComplete((_, _) -> awaited.remove(future));
     if (!isRunning) {
-      request.completeExceptionally(outcomeUnknown());
+      future.completeExceptionally(outcomeUnknown());
     }
   }
 
   /** Records the timers that the node got from a saved snapshot, rather than from a call. */
   void noteTimers() {
-    request(access -> List.copyOf(access.keyedState(DueTime.MAP, DueTime.class).values()))
+    commit(access -> List.copyOf(access.keyedState(DueTime.MAP, DueTime.class).values()))
         .forEach(due ->
             world.waits.add(
                 Duration.between(world.instant(), Instant.EPOCH.plusNanos(due.nanos()))));
@@ -280,7 +282,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
 
   private void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action) {
     track(result);
-    var unused =
+    var _ =
         enqueue(
                 access -> {
                   action.accept(access);
@@ -291,18 +293,18 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
 
   private final class Listener implements NodeListener<S, M> {
     @Override
-    public boolean needsContent(String request) {
-      return snapshots.needsContent(request);
+    public boolean needsContent(String requestId) {
+      return snapshots.needsContent(requestId);
     }
 
     @Override
-    public void decided(String request, DecidedSnapshot<S, M> decided) {
-      snapshots.decided(request, decided);
+    public void decided(String requestId, DecidedSnapshot<S, M> decided) {
+      snapshots.decided(requestId, decided);
     }
 
     @Override
-    public void restoreEnded(String request, @Nullable String failure) {
-      snapshots.restoreEnded(request, failure);
+    public void restoreEnded(String requestId, @Nullable String failure) {
+      snapshots.restoreEnded(requestId, failure);
     }
 
     @Override

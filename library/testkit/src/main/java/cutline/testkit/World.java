@@ -95,7 +95,7 @@ final class World<S, M> implements InstantSource {
   }
 
   void grow(TestNode<S, M, ?> joiningNode) {
-    beginRequest();
+    beginCall();
     register(joiningNode);
     log(
         "growth",
@@ -139,7 +139,7 @@ final class World<S, M> implements InstantSource {
   }
 
   /** Called before the test does anything to the system. */
-  void beginRequest() {
+  void beginCall() {
     if (failure != null) {
       throw failure.error();
     }
@@ -217,7 +217,7 @@ final class World<S, M> implements InstantSource {
 
   /** Runs events until the condition holds, but for at most this many nanoseconds. */
   void runUntil(BooleanSupplier condition, long timeout) {
-    beginRequest();
+    beginCall();
     long end = scheduler.now() + timeout;
     depth++;
     try {
@@ -301,7 +301,7 @@ final class World<S, M> implements InstantSource {
     }
   }
 
-  /** Returns the error to throw. It is always the first one, which later requests throw again. */
+  /** Returns the error to throw. It is always the first one, which later calls throw again. */
   AssertionError fail(String what, @Nullable Throwable cause) {
     return fail(cause == null ? what : cause.getClass().getName(), what, cause);
   }

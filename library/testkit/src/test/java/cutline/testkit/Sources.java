@@ -20,7 +20,7 @@ final class Sources {
   /** {@code replacements} are pairs of a text and its replacement. Each text must occur. */
   static void compile(List<Path> files, Path directory, String... replacements) throws IOException {
     List<String> arguments =
-        new ArrayList<>(List.of("--release", "21", "-cp", CLASS_PATH, "-d", directory.toString()));
+        new ArrayList<>(List.of("-cp", CLASS_PATH, "-d", directory.toString()));
     StringBuilder originals = new StringBuilder();
     for (Path file : files) {
       String source = Files.readString(file);

@@ -77,7 +77,6 @@ record ChaosReport(
     figures.put("inconsistent", inconsistent());
     figures.put("snapshotsIncomplete", count(taken -> taken.is(SnapshotStatus.INCOMPLETE)));
     figures.put("snapshotsAborted", count(taken -> taken.is(SnapshotStatus.ABORTED)));
-    figures.put("snapshotsNotEnded", notEnded());
     figures.put("snapshotsLate", count(Taken::late));
     figures.put("snapshotsUndecided", audit.open().size());
     figures.put("transfers", audit.transfers());

@@ -85,7 +85,8 @@ class ChaosIT {
     assertThat(number(json, "inconsistent")).isZero();
     assertThat(number(json, "lost")).isZero();
     assertThat(number(json, "duplicated")).isZero();
-    assertThat(number(json, "snapshotsNotEnded")).isZero();
+    assertThat(number(json, "snapshotsLate")).isZero();
+    assertThat(number(json, "snapshotsUndecided")).isZero();
     assertThat(number(json, "finalTotal")).isEqualTo(3_000);
     assertThat(number(json, "transfers")).isGreaterThan(100);
     long completed = number(json, "snapshotsCompleted");

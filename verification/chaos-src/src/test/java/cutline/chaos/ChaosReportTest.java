@@ -152,7 +152,7 @@ class ChaosReportTest {
     add(new Snapshots().without(SnapshotStatus.INCOMPLETE, "no report from B"), true);
     assertThat(report().exitCode()).isEqualTo(ExitCode.INCOMPLETE);
     assertThat(report().json())
-        .contains("\"snapshotsIncomplete\":2,\"snapshotsAborted\":1,\"snapshotsNotEnded\":1,")
+        .contains("\"snapshotsIncomplete\":2,\"snapshotsAborted\":1,")
         .contains("\"snapshotsLate\":1,\"snapshotsUndecided\":0,");
   }
 

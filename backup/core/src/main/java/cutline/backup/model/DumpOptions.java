@@ -39,18 +39,6 @@ public record DumpOptions(
         "needs a backup's id in \"unchecked\", such as 20270131T020000.123Z");
   }
 
-  /**
-   * Creates options with which every restore is checked.
-   *
-   * @param url how to connect
-   * @param exclude what to leave out of a backup or a restore
-   * @param accept the refusals that the user overrules
-   * @param giveWaySeconds how long a statement may wait for the dump; {@code null} chooses 5
-   */
-  public DumpOptions(Database url, Exclusions exclude, Set<Risk> accept, Integer giveWaySeconds) {
-    this(url, exclude, accept, giveWaySeconds, "");
-  }
-
   /** Something that Cutline refuses unless the user accepts it. */
   public enum Risk {
     /** The target has another locale or encoding. */
@@ -58,9 +46,7 @@ public record DumpOptions(
     /** The target's default privileges apply to the restored objects. */
     PRIVILEGES("privileges"),
     /** The database seems to store transaction ids, which mean nothing in a restored dump. */
-    TRANSACTION_IDS("transactionIds"),
-    /** A restore refuses this, because it names no backup. Use {@link DumpOptions#unchecked}. */
-    UNCHECKED("unchecked");
+    TRANSACTION_IDS("transactionIds");
 
     private final String json;
 

@@ -291,26 +291,6 @@ public record Manifest(
       lost = sorted(Objects.requireNonNullElse(lost, Map.of()));
       metadata = sorted(Objects.requireNonNullElse(metadata, Map.of()));
     }
-
-    /**
-     * Creates a partition whose groups have committed no metadata.
-     *
-     * @param start the oldest offset that Kafka had
-     * @param from the first saved offset
-     * @param end the offset of the first record after the cut
-     * @param groups for each group, the offset of the next record that it has to read
-     * @param unsettled the groups that had no valid offset
-     * @param lost for each group whose offset retention had passed, that offset
-     */
-    public Partition(
-        long start,
-        long from,
-        long end,
-        Map<String, Long> groups,
-        List<String> unsettled,
-        Map<String, Long> lost) {
-      this(start, from, end, groups, unsettled, lost, Map.of());
-    }
   }
 
   /**

@@ -9,7 +9,6 @@ import cutline.backup.files.RestoreJob;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Database;
-import cutline.backup.model.DumpOptions.Risk;
 import cutline.backup.model.Exclusions;
 import cutline.backup.model.Manifest;
 import cutline.backup.postgres.Inventory;
@@ -100,11 +99,6 @@ final class DumpRestore {
 
   /** Adds the reasons against a restore to the findings. This only reads. */
   void check() throws BackupException, IOException {
-    if (findings.accepts(Risk.UNCHECKED)) {
-      throw target.refused(
-          "has \"unchecked\" in \"accept\", which would hold for every backup: remove it. If you need it for this backup, "
-              + findings.uncheckedAdvice());
-    }
     TargetPreflight preflight = new TargetPreflight(server, selection, findings);
     boolean isByHand = findings.isUnchecked();
     if (state == State.MISSING) {

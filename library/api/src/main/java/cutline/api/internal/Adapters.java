@@ -272,7 +272,7 @@ public final class Adapters {
                 Reason.NOT_FOUND, "no message with the id %s is blocked".formatted(id)));
   }
 
-  /** Unwraps a request's failure, and converts the runtime's refusals. */
+  /** Unwraps a call's failure, and converts the runtime's refusals. */
   public static Throwable forUser(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null

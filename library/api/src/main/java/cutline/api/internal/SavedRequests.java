@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.api.Codec;
 import cutline.api.RefusedException;
 import cutline.api.Request;
-import cutline.runtime.RequestMaps;
+import cutline.runtime.ReservedMaps;
 import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.node.NodeAccess;
 import cutline.runtime.wire.SavedRequest;
@@ -21,8 +21,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and converts the {@link RequestMaps}. Methods throw an {@link IllegalArgumentException} for
- * an entry that can't be decoded.
+ * Reads and converts the {@link ReservedMaps}. Methods throw an {@link IllegalArgumentException}
+ * for an entry that can't be decoded.
  */
 public final class SavedRequests {
 
@@ -31,10 +31,11 @@ public final class SavedRequests {
   /** See {@link cutline.api.Node#forgotten}. */
   public static <M> List<Request<M>> forgotten(NodeAccess<?, M> access, Codec<?, M> codec) {
     List<Request<M>> all = new ArrayList<>();
-    Map<String, SavedRequest> listed = access.keyedState(RequestMaps.FORGOTTEN, SavedRequest.class);
-    if (listed.containsKey(RequestMaps.MORE_FORGOTTEN)) {
+    Map<String, SavedRequest> listed =
+        access.keyedState(ReservedMaps.FORGOTTEN, SavedRequest.class);
+    if (listed.containsKey(ReservedMaps.MORE_FORGOTTEN)) {
       throw new RefusedException(
-          RefusedException.Reason.FAILED, RequestMaps.whyUnlisted(access.name()));
+          RefusedException.Reason.FAILED, ReservedMaps.whyUnlisted(access.name()));
     }
     listed.forEach((key, saved) -> {
       String[] parts = key.split(" ", 2);
@@ -47,8 +48,8 @@ public final class SavedRequests {
     List<Request<M>> all = new ArrayList<>();
     for (String map : maps.names()) {
       if (isUnanswered(map)) {
-        boolean isService = map.startsWith(RequestMaps.SERVICE);
-        String service = isService ? map.substring(RequestMaps.SERVICE.length()) : null;
+        boolean isService = map.startsWith(ReservedMaps.SERVICE);
+        String service = isService ? map.substring(ReservedMaps.SERVICE.length()) : null;
         maps.entries(map)
             .forEach((key, bytes) ->
                 all.add(
@@ -59,7 +60,7 @@ public final class SavedRequests {
   }
 
   static boolean isUnanswered(String map) {
-    return map.startsWith(RequestMaps.SERVICE) || map.equals(RequestMaps.CLIENTS);
+    return map.startsWith(ReservedMaps.SERVICE) || map.equals(ReservedMaps.CLIENTS);
   }
 
   /**
@@ -89,9 +90,9 @@ public final class SavedRequests {
   private static Map<String, SavedRequest> byKey(EncodedMaps maps) {
     Map<String, SavedRequest> all = new TreeMap<>();
     for (String map : maps.names()) {
-      if (isUnanswered(map) || map.equals(RequestMaps.REPLIES)) {
+      if (isUnanswered(map) || map.equals(ReservedMaps.REPLIES)) {
         int start =
-            map.startsWith(RequestMaps.SERVICE) ? RequestMaps.SERVICE.length() : map.length();
+            map.startsWith(ReservedMaps.SERVICE) ? ReservedMaps.SERVICE.length() : map.length();
         maps.entries(map).forEach((key, bytes) -> all.put(key.substring(start), parse(bytes)));
       }
     }
@@ -115,14 +116,14 @@ public final class SavedRequests {
   static <M> EncodedMaps convert(EncodedMaps maps, Codec<?, M> codec, Function<M, byte[]> encoder) {
     EncodedMaps converted = maps;
     for (String map : maps.names()) {
-      if (RequestMaps.isReserved(map)) {
+      if (ReservedMaps.isReserved(map)) {
         SortedMap<String, ByteString> entries = maps.entries(map);
         entries.replaceAll((key, bytes) -> {
           SavedRequest saved = parse(bytes);
           M message = message(key.substring(map.length() + 1), saved, codec);
           return saved.toBuilder()
               .clearHash()
-              .setMessage(ByteString.copyFrom(RequestMaps.requireFit(encoder.apply(message))))
+              .setMessage(ByteString.copyFrom(ReservedMaps.requireFit(encoder.apply(message))))
               .build()
               .toByteString();
         });

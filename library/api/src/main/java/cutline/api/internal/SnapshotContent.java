@@ -7,7 +7,7 @@ import cutline.api.Request;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.runtime.DueTime;
-import cutline.runtime.RequestMaps;
+import cutline.runtime.ReservedMaps;
 import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.listener.TaggedId;
@@ -124,7 +124,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
   public SortedSet<String> keyedStateNames(String process) {
     SortedSet<String> names = new TreeSet<>(mapsOf(process).names());
     names.remove(DueTime.MAP);
-    names.removeIf(RequestMaps::isReserved);
+    names.removeIf(ReservedMaps::isReserved);
     return names;
   }
 
@@ -178,7 +178,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     });
     SortedMap<String, EncodedMaps> all = new TreeMap<>(entries);
     all.putIfAbsent(process, new EncodedMaps(process, ByteString.EMPTY));
-    all.computeIfPresent(process, (unused, maps) -> maps.with(name, own));
+    all.computeIfPresent(process, (_, maps) -> maps.with(name, own));
     return new SnapshotContent<>(id, codec, states, channels, all, expected);
   }
 
@@ -195,7 +195,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     SortedMap<String, ByteString> inherited = mapsOf(heir).entries();
     for (Map.Entry<String, ByteString> entry : mapsOf(leaving).entries().entrySet()) {
       if (inherited.putIfAbsent(entry.getKey(), entry.getValue()) != null
-          && !RequestMaps.isReserved(entry.getKey())) {
+          && !ReservedMaps.isReserved(entry.getKey())) {
         throw new IllegalArgumentException(
             "%s and %s both have the %s: first keep it at only one of them, with %s"
                 .formatted(
@@ -224,7 +224,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
         newChannels
             .computeIfAbsent(
                 new Channel(renamed.apply(old.from()), renamed.apply(old.to())),
-                unused -> new ArrayList<>())
+                _ -> new ArrayList<>())
             .addAll(messages));
     return new SnapshotContent<>(id, codec, newStates, newChannels, newEntries, newExpected);
   }

@@ -27,20 +27,20 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out a node's requests to take or restore a snapshot. {@link Node} documents them. */
+/** Carries out the calls that take or restore a snapshot. {@link Node} documents them. */
 public final class Snapshots<S, M> {
 
-  /** How the requests reach their node. */
+  /** How the calls reach their node. */
   public interface Actions<S, M> {
 
     /** Runs an action on the node's thread. If it throws an exception, {@code result} fails. */
     void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action);
 
-    /** Fails an overdue request, because the node can't while it hangs or waits for its store. */
+    /** Fails an overdue call, because the node can't while it hangs or waits for its store. */
     default void failIfStuck(CompletableFuture<?> result, Duration timeout) {}
   }
 
-  private record Request<S, M>(
+  private record Pending<S, M>(
       CompletableFuture<DecidedSnapshot<S, M>> result, boolean needsContent) {}
 
   private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(30);
@@ -49,7 +49,7 @@ public final class Snapshots<S, M> {
   private final Codec<S, M> codec;
   private final Set<String> others;
   private final Supplier<String> requestIds;
-  private final Map<String, Request<S, M>> snapshots = new ConcurrentHashMap<>();
+  private final Map<String, Pending<S, M>> snapshots = new ConcurrentHashMap<>();
 
   private final Map<String, CompletableFuture<@Nullable Void>> restores = new ConcurrentHashMap<>();
 
@@ -77,18 +77,18 @@ public final class Snapshots<S, M> {
   }
 
   private CompletableFuture<DecidedSnapshot<S, M>> take(Duration timeout, boolean needsContent) {
-    String request = requestIds.get();
+    String requestId = requestIds.get();
     CompletableFuture<DecidedSnapshot<S, M>> taken = new CompletableFuture<>();
-    snapshots.put(request, new Request<>(taken, needsContent));
+    snapshots.put(requestId, new Pending<>(taken, needsContent));
     actions.start(
         taken,
         access -> {
-          if (access.initiate(request, timeout) instanceof Initiation.Busy busy) {
+          if (access.initiate(requestId, timeout) instanceof Initiation.Busy busy) {
             throw new RefusedException(Reason.BUSY, busy.reason());
           }
         });
     actions.failIfStuck(taken, timeout);
-    return taken.whenComplete((result, failure) -> snapshots.remove(request));
+    return taken.whenComplete((result, failure) -> snapshots.remove(requestId));
   }
 
   private CompletableFuture<GlobalSnapshot<S, M>> withKeyedState(
@@ -108,9 +108,9 @@ public final class Snapshots<S, M> {
 
   /** See {@link Node#restore}. */
   public CompletableFuture<@Nullable Void> restore(String snapshot) {
-    String request = requestIds.get();
+    String requestId = requestIds.get();
     CompletableFuture<@Nullable Void> restored = new CompletableFuture<>();
-    restores.put(request, restored);
+    restores.put(requestId, restored);
     actions.start(
         restored,
         access -> {
@@ -126,25 +126,25 @@ public final class Snapshots<S, M> {
                 "snapshot %s is not one of the ids that restorable() returns".formatted(snapshot));
           }
           TaggedId wanted = TaggedId.parse(snapshot);
-          access.restore(request, wanted.id(), OptionalInt.of(wanted.tag()), RESTORE_TIMEOUT);
+          access.restore(requestId, wanted.id(), OptionalInt.of(wanted.tag()), RESTORE_TIMEOUT);
         });
-    return restored.whenComplete((result, failure) -> restores.remove(request));
+    return restored.whenComplete((result, failure) -> restores.remove(requestId));
   }
 
-  /** Returns whether a {@link #restore} that was requested here hasn't ended yet. */
+  /** Returns whether a {@link #restore} that was started here hasn't ended yet. */
   public boolean isRestoring() {
     return !restores.isEmpty();
   }
 
   /** Answers {@link NodeListener#needsContent}. */
-  public boolean needsContent(String request) {
-    Request<S, M> pending = snapshots.get(request);
+  public boolean needsContent(String requestId) {
+    Pending<S, M> pending = snapshots.get(requestId);
     return pending != null && pending.needsContent();
   }
 
   /** Must be told of each {@link NodeListener#decided}. */
-  public void decided(String request, DecidedSnapshot<S, M> decided) {
-    Request<S, M> pending = snapshots.get(request);
+  public void decided(String requestId, DecidedSnapshot<S, M> decided) {
+    Pending<S, M> pending = snapshots.get(requestId);
     SnapshotResult<S, M> snapshot = decided.snapshot();
 
     if (pending != null && snapshot.isComplete()) {
@@ -159,8 +159,8 @@ public final class Snapshots<S, M> {
   }
 
   /** Must be told of each {@link NodeListener#restoreEnded}. */
-  public void restoreEnded(String request, @Nullable String failure) {
-    CompletableFuture<@Nullable Void> future = restores.get(request);
+  public void restoreEnded(String requestId, @Nullable String failure) {
+    CompletableFuture<@Nullable Void> future = restores.get(requestId);
     if (future == null) {
       return;
     }

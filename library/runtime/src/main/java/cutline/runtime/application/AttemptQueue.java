@@ -23,8 +23,8 @@ final class AttemptQueue {
   private static final long FIRST_PAUSE = Duration.ofMillis(250).toNanos();
   private static final long MAX_PAUSE = Duration.ofMinutes(1).toNanos();
 
-  /** A committed request. Requests are compared by identity. */
-  static final class Request {
+  /** A committed request without an answer. These are compared by identity. */
+  static final class Outstanding {
     final String id;
     final long madeAt;
     int failures;
@@ -34,7 +34,7 @@ final class AttemptQueue {
 
     Runnable interrupt = () -> {};
 
-    Request(String id, long madeAt) {
+    Outstanding(String id, long madeAt) {
       this.id = id;
       this.madeAt = madeAt;
     }
@@ -44,16 +44,17 @@ final class AttemptQueue {
   private final long timeout;
 
   /** By id, and oldest first. */
-  private final SequencedMap<String, Request> all = new LinkedHashMap<>();
+  private final SequencedMap<String, Outstanding> all = new LinkedHashMap<>();
 
-  private final SequencedSet<Request> fresh = new LinkedHashSet<>();
+  private final SequencedSet<Outstanding> fresh = new LinkedHashSet<>();
 
   /** In the order of their starts, and so of their timeouts. */
-  private final SequencedSet<Request> running = new LinkedHashSet<>();
+  private final SequencedSet<Outstanding> running = new LinkedHashSet<>();
 
-  private final NavigableSet<Request> pausing =
+  private final NavigableSet<Outstanding> pausing =
       new TreeSet<>(
-          Comparator.comparingLong((Request each) -> each.dueAt).thenComparing(each -> each.id));
+          Comparator.comparingLong((Outstanding each) -> each.dueAt)
+              .thenComparing(each -> each.id));
 
   private boolean wasRetry;
 
@@ -63,7 +64,7 @@ final class AttemptQueue {
   }
 
   void add(String id, long madeAt) {
-    Request request = new Request(id, madeAt);
+    Outstanding request = new Outstanding(id, madeAt);
     all.put(id, request);
     fresh.add(request);
   }
@@ -73,7 +74,7 @@ final class AttemptQueue {
     return all.isEmpty() ? NEVER : all.firstEntry().getValue().madeAt;
   }
 
-  boolean isUnanswered(Request request) {
+  boolean isUnanswered(Outstanding request) {
     return request.equals(all.get(request.id));
   }
 
@@ -81,12 +82,12 @@ final class AttemptQueue {
    * Returns the request to attempt now, which then counts as running; {@code null} if none is due.
    * New requests and retries take turns, so that neither kind can hold up the other.
    */
-  @Nullable Request start(long now) {
+  @Nullable Outstanding start(long now) {
     if (nextStart() > now) {
       return null;
     }
     wasRetry = fresh.isEmpty() || (!wasRetry && nextRetry() <= now);
-    Request request = wasRetry ? pausing.removeFirst() : fresh.removeFirst();
+    Outstanding request = wasRetry ? pausing.removeFirst() : fresh.removeFirst();
     request.dueAt = now + timeout;
     running.add(request);
     return request;
@@ -107,7 +108,7 @@ final class AttemptQueue {
     return running.isEmpty() ? NEVER : running.getFirst().dueAt;
   }
 
-  Request firstRunning() {
+  Outstanding firstRunning() {
     return running.getFirst();
   }
 
@@ -118,7 +119,7 @@ final class AttemptQueue {
    *
    * @param earlierFailures tells this attempt from the request's others
    */
-  boolean failed(Request request, int earlierFailures, long now) {
+  boolean failed(Outstanding request, int earlierFailures, long now) {
     if (request.failures != earlierFailures || !running.remove(request)) {
       return false;
     }
@@ -129,7 +130,7 @@ final class AttemptQueue {
   }
 
   /** Any attempt may answer, even one that has timed out, so the request may be pausing. */
-  void answered(Request request) {
+  void answered(Outstanding request) {
     all.remove(request.id);
     pausing.remove(request);
     if (running.remove(request) && request.failures > 0) {

@@ -5,7 +5,7 @@ import static cutline.runtime.time.Deadlines.NEVER;
 import com.google.protobuf.ByteString;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.EngineRefusedException.Kind;
-import cutline.runtime.RequestMaps;
+import cutline.runtime.ReservedMaps;
 import cutline.runtime.RestoredException;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.MessageCodec;
@@ -22,7 +22,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Gives each client's key one reply. Requests and replies are in the {@link RequestMaps}, so they
+ * Gives each client's key one reply. Requests and replies are in the {@link ReservedMaps}, so they
  * are part of the current transaction. The callers who wait are only in memory, and change only
  * after a commit, so a failed call leaves nothing behind.
  */
@@ -51,14 +51,14 @@ public final class ClientRequests<M> {
     this.userCode = userCode;
     this.codec = userCode.codec();
     this.stored = stored;
-    this.requests = maps.map(RequestMaps.CLIENTS, SavedRequest.class);
-    this.replies = maps.map(RequestMaps.REPLIES, SavedRequest.class);
+    this.requests = maps.map(ReservedMaps.CLIENTS, SavedRequest.class);
+    this.replies = maps.map(ReservedMaps.REPLIES, SavedRequest.class);
   }
 
   /** Finds the unanswered requests. Call this once a restore has finished. */
   void load() {
     stored
-        .times(RequestMaps.CLIENTS)
+        .times(ReservedMaps.CLIENTS)
         .forEach((key, madeAt) -> unanswered.put(key, new Unanswered<>(madeAt, new ArrayList<>())));
   }
 
@@ -88,7 +88,7 @@ public final class ClientRequests<M> {
     }
     context.afterCommit(() ->
         unanswered
-            .computeIfAbsent(key, unused -> new Unanswered<>(now, new ArrayList<>(1)))
+            .computeIfAbsent(key, _ -> new Unanswered<>(now, new ArrayList<>(1)))
             .callers()
             .add(caller));
     return first == null;
@@ -100,7 +100,7 @@ public final class ClientRequests<M> {
           Kind.BUSY,
           "%s has %,d requests without a reply (the maximum): try again later"
               .formatted(context.name(), requests.size()));
-    } else if (stored.heap(RequestMaps.CLIENTS) + stored.heap(RequestMaps.REPLIES) > MAX_HEAP) {
+    } else if (stored.heap(ReservedMaps.CLIENTS) + stored.heap(ReservedMaps.REPLIES) > MAX_HEAP) {
       throw new EngineRefusedException(
           Kind.BUSY,
           ("the requests and %,d replies that %s keeps fill a quarter of its heap: give it a larger"

@@ -85,7 +85,7 @@ final class FlowControl {
       return now -> isFull(to) ? 1 : 0;
     }
     return downstream.computeIfPresent(
-        to, (unused, cause) -> cause.distance(context.step().now()) > 0 ? cause : null);
+        to, (_, cause) -> cause.distance(context.step().now()) > 0 ? cause : null);
   }
 
   private boolean isFull(String to) {

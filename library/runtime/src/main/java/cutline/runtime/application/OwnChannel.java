@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The sending end of a process's channel to itself. {@link UndeliveredMessages} takes the messages
- * from here, and stores, records and delivers them like any others that have to wait.
+ * The sending end of a process's channel to itself. {@link Deliveries} takes the messages from
+ * here, and stores, records and delivers them like any others that have to wait.
  */
 final class OwnChannel {
 

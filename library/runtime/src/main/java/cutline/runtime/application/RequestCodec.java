@@ -3,7 +3,7 @@ package cutline.runtime.application;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import cutline.runtime.RequestMaps;
+import cutline.runtime.ReservedMaps;
 import cutline.runtime.encoding.MessageCodec;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -20,7 +20,7 @@ final class RequestCodec {
   private RequestCodec() {}
 
   static <M> ByteString encode(MessageCodec<?, M> codec, M message) {
-    return ByteString.copyFrom(RequestMaps.requireFit(codec.encodeMessage(message)));
+    return ByteString.copyFrom(ReservedMaps.requireFit(codec.encodeMessage(message)));
   }
 
   /** Hashes a message for a service, or with an empty {@code service}, from a client. */

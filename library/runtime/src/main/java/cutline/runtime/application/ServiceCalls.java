@@ -6,8 +6,8 @@ import static cutline.runtime.time.Deadlines.NEVER;
 import com.google.protobuf.ByteString;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.EngineService;
-import cutline.runtime.RequestMaps;
-import cutline.runtime.application.AttemptQueue.Request;
+import cutline.runtime.ReservedMaps;
+import cutline.runtime.application.AttemptQueue.Outstanding;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.keyed.KeyedMaps;
 import cutline.runtime.keyed.RequestEntries;
@@ -25,13 +25,13 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls one service until it has answered each request. A request is in the {@link RequestMaps}
+ * Calls one service until it has answered each request. A request is in the {@link ReservedMaps}
  * from the transaction that makes it until the commit in which its answer becomes a message from
  * the service. So every snapshot has exactly one of the request, the message, or its effect.
  */
 final class ServiceCalls<M> {
 
-  private record Answer(Request request, ByteString bytes) {}
+  private record Answer(Outstanding request, ByteString bytes) {}
 
   private final NodeContext<?, M> context;
   private final UserCode<?, M> userCode;
@@ -63,7 +63,7 @@ final class ServiceCalls<M> {
     this.maps = maps;
     this.mailbox = mailbox;
     this.name = name;
-    this.map = RequestMaps.SERVICE + name;
+    this.map = ReservedMaps.SERVICE + name;
     this.service = service;
     this.queue = new AttemptQueue(service);
   }
@@ -95,27 +95,27 @@ final class ServiceCalls<M> {
   }
 
   /** A service whose channel is blocked and full isn't called, because its answers have no room. */
-  long dueAt(UndeliveredMessages<M> undelivered) {
+  long dueAt(Deliveries<M> deliveries) {
     long work = answers.isEmpty() ? queue.nextStart() : AT_ONCE;
-    return Math.min(queue.nextTimeout(), undelivered.accepts(name) ? work : NEVER);
+    return Math.min(queue.nextTimeout(), deliveries.accepts(name) ? work : NEVER);
   }
 
-  void runDue(ApplicationInvoker<?, M> invoker, UndeliveredMessages<M> undelivered, long now) {
+  void runDue(ApplicationInvoker<?, M> invoker, Deliveries<M> deliveries, long now) {
     StepClock clock = context.step().clock();
     long start = clock.elapsed();
-    while (!answers.isEmpty() && undelivered.accepts(name) && !invoker.mustCommit()) {
-      deliver(answers.remove(), undelivered);
+    while (!answers.isEmpty() && deliveries.accepts(name) && !invoker.mustCommit()) {
+      deliver(answers.remove(), deliveries);
       if (clock.isPastLimit(start)) {
         break;
       }
     }
     while (queue.nextTimeout() <= now) {
-      Request late = queue.firstRunning();
+      Outstanding late = queue.firstRunning();
       late.interrupt.run();
       failed(late, late.failures, new TimeoutException("no answer within " + service.timeout()));
     }
-    while (answers.isEmpty() && undelivered.accepts(name)) {
-      Request next = queue.start(now);
+    while (answers.isEmpty() && deliveries.accepts(name)) {
+      Outstanding next = queue.start(now);
       if (next == null) {
         break;
       }
@@ -123,7 +123,7 @@ final class ServiceCalls<M> {
     }
   }
 
-  private void attempt(Request request, long now) {
+  private void attempt(Outstanding request, long now) {
     int failures = request.failures;
     var outcome =
         new EngineService.Outcome<M>() {
@@ -146,7 +146,7 @@ final class ServiceCalls<M> {
     }
   }
 
-  private void answered(Request request, int failures, @Nullable M answer) {
+  private void answered(Outstanding request, int failures, @Nullable M answer) {
     if (!hasEnded && queue.isUnanswered(request)) {
       try {
         answers.add(new Answer(request, userCode.encodeAnswer(answer)));
@@ -157,7 +157,7 @@ final class ServiceCalls<M> {
     }
   }
 
-  private void failed(Request request, int failures, Throwable cause) {
+  private void failed(Outstanding request, int failures, Throwable cause) {
     if (!hasEnded && queue.failed(request, failures, context.step().now())) {
       context.afterCommit(() -> context.listener().attemptFailed(name, request.id, cause));
     }
@@ -167,11 +167,11 @@ final class ServiceCalls<M> {
    * If the answer crashes the process, the next one asks the service again. The message's number
    * comes from the id, so that this process finds the poison record.
    */
-  private void deliver(Answer answer, UndeliveredMessages<M> undelivered) {
+  private void deliver(Answer answer, Deliveries<M> deliveries) {
     String id = answer.request().id;
     maps.removeAtOnce(map, id);
-    undelivered.offer(
-        undelivered.decoded(
+    deliveries.offer(
+        deliveries.decoded(
             new ArrivedMessage<>(
                 name,
                 RequestCodec.number(id),
@@ -181,9 +181,9 @@ final class ServiceCalls<M> {
                 new ArrayList<>())));
   }
 
-  void measure(UndeliveredMessages<M> undelivered) {
+  void measure(Deliveries<M> deliveries) {
     context.listener().measuredRequests(name, backlog(), queue.oldest());
-    context.listener().measured(name, backlog(), undelivered.isBlocked(name));
+    context.listener().measured(name, backlog(), deliveries.isBlocked(name));
   }
 
   /** Ends the attempts, because a restore has ended the epoch. The next one starts them anew. */

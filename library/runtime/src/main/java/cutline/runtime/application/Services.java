@@ -62,22 +62,22 @@ final class Services<M> {
     return service;
   }
 
-  long dueAt(UndeliveredMessages<M> undelivered) {
+  long dueAt(Deliveries<M> deliveries) {
     long next = NEVER;
     for (ServiceCalls<M> service : all.values()) {
-      next = Math.min(next, service.dueAt(undelivered));
+      next = Math.min(next, service.dueAt(deliveries));
     }
     return Math.max(next, pause.earliestTimer());
   }
 
-  void runDue(ApplicationInvoker<?, M> invoker, UndeliveredMessages<M> undelivered, long now) {
+  void runDue(ApplicationInvoker<?, M> invoker, Deliveries<M> deliveries, long now) {
     if (pause.earliestTimer() <= now) {
-      all.values().forEach(service -> service.runDue(invoker, undelivered, now));
+      all.values().forEach(service -> service.runDue(invoker, deliveries, now));
     }
   }
 
-  void measure(UndeliveredMessages<M> undelivered) {
-    all.values().forEach(service -> service.measure(undelivered));
+  void measure(Deliveries<M> deliveries) {
+    all.values().forEach(service -> service.measure(deliveries));
   }
 
   void end() {

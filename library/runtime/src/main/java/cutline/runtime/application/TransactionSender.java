@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
-import cutline.runtime.RequestMaps;
+import cutline.runtime.ReservedMaps;
 import cutline.runtime.Sender;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
@@ -193,7 +193,7 @@ public final class TransactionSender<S, M> implements Sender<M> {
   @Override
   public void request(String service, String key, M request) {
     guard.requireCall();
-    RequestMaps.requireKey(key);
+    ReservedMaps.requireKey(key);
     ServiceCalls<M> calls = services.get(service);
     flow.admitLocal(service);
     calls.request(key, request);

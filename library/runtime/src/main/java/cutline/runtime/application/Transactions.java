@@ -3,7 +3,7 @@ package cutline.runtime.application;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.ClientRequest;
 import cutline.runtime.EngineRefusedException;
-import cutline.runtime.RequestMaps;
+import cutline.runtime.ReservedMaps;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.keyed.KeyedMaps;
 import cutline.runtime.keyed.KeyedState;
@@ -32,7 +32,7 @@ public final class Transactions<S, M> {
   private final Services<M> services;
   private final TransactionSender<S, M> sender;
   private final ApplicationInvoker<S, M> invoker;
-  private final UndeliveredMessages<M> undelivered;
+  private final Deliveries<M> deliveries;
   private final TimerRunner<M> timers;
   private final List<Expiry> expiries;
 
@@ -69,18 +69,17 @@ public final class Transactions<S, M> {
     }
     if (keyed.requests().hasUnlisted()) {
       context.warn(
-          new Warning(Warning.Kind.UNLISTED_REQUESTS, RequestMaps.whyUnlisted(context.name())));
+          new Warning(Warning.Kind.UNLISTED_REQUESTS, ReservedMaps.whyUnlisted(context.name())));
     }
     poison.expireRequests();
     clients.load();
     services.load();
-    undelivered =
-        new UndeliveredMessages<>(context, userCode, poison, invoker, sender.own(), events, pause);
+    deliveries = new Deliveries<>(context, userCode, poison, invoker, sender.own(), events, pause);
     timers = new TimerRunner<>(context, userCode.application(), poison, invoker, keyed, pause);
     expiries =
         List.of(
-            new Expiry(userCode, keyed.requests(), maps, pause, RequestMaps.REPLIES),
-            new Expiry(userCode, keyed.requests(), maps, pause, RequestMaps.FORGOTTEN));
+            new Expiry(userCode, keyed.requests(), maps, pause, ReservedMaps.REPLIES),
+            new Expiry(userCode, keyed.requests(), maps, pause, ReservedMaps.FORGOTTEN));
   }
 
   public UserCode<S, M> userCode() {
@@ -95,8 +94,8 @@ public final class Transactions<S, M> {
     return sender;
   }
 
-  public UndeliveredMessages<M> undelivered() {
-    return undelivered;
+  public Deliveries<M> deliveries() {
+    return deliveries;
   }
 
   public TimerRunner<M> timers() {
@@ -113,7 +112,7 @@ public final class Transactions<S, M> {
 
   /** Handles a client's request in the current transaction. {@code caller} gets the reply. */
   public void request(ClientRequest request, M message, CompletableFuture<M> caller) {
-    RequestMaps.requireKey(request.key());
+    ReservedMaps.requireKey(request.key());
     String reason = poison.reason(request);
     if (reason != null) {
       throw new EngineRefusedException(
@@ -127,7 +126,7 @@ public final class Transactions<S, M> {
 
   /** Returns when there is work for {@link #runDue}, or a pause ends. */
   public long dueAt(long now) {
-    long next = Math.min(Math.min(timers.dueAt(now), services.dueAt(undelivered)), pause.dueAt());
+    long next = Math.min(Math.min(timers.dueAt(now), services.dueAt(deliveries)), pause.dueAt());
     for (Expiry expiry : expiries) {
       next = Math.min(next, expiry.dueAt());
     }
@@ -138,10 +137,10 @@ public final class Transactions<S, M> {
    * Does the work that is due. Call this in each step, after all other calls to the application.
    */
   public void runDue(long now) {
-    services.runDue(invoker, undelivered, now);
+    services.runDue(invoker, deliveries, now);
     timers.runDue(now);
     expiries.forEach(expiry -> expiry.runDue(now));
-    undelivered.endStep();
+    deliveries.endStep();
     invoker.endStep();
     pause.beginIfTooSlow(now);
     timers.updateRecords();
@@ -151,9 +150,9 @@ public final class Transactions<S, M> {
   public void measure() {
     String self = context.name();
     if (context.config().isLibrary()) {
-      context.listener().measured(self, sender.own().backlog(), undelivered.isBlocked(self));
+      context.listener().measured(self, sender.own().backlog(), deliveries.isBlocked(self));
       clients.measure();
-      services.measure(undelivered);
+      services.measure(deliveries);
     }
   }
 

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Back pressure on the channel to one peer.
  *
- * <p>Suppose that A sends to B, and B's handler sends a reply to C, whose channel is full. B can't
- * refuse that reply, because it has already accepted A's message. So B tells A in its
- * acknowledgements, A tells its own senders, and all of them refuse new work. Otherwise, B's
+ * <p>Suppose that A sends to B, and B's handler sends a <i>follow-up</i> to C, whose channel is
+ * full. B can't refuse that follow-up, because it has already accepted A's message. So B tells A in
+ * its acknowledgements, A tells its own senders, and all of them refuse new work. Otherwise, B's
  * backlog would grow without limit.
  */
 final class BackPressure implements Pressure {
@@ -51,7 +51,7 @@ final class BackPressure implements Pressure {
   }
 
   /**
-   * Returns 1 if this channel is full, 2 if the peer's replies fill a channel, and so on; 0 if
+   * Returns 1 if this channel is full, 2 if the peer's follow-ups fill a channel, and so on; 0 if
    * there is no pressure. We ignore a distance that is longer than any path through the system to a
    * service. Otherwise, processes in a cycle could keep passing a report around after the channel
    * has drained.
@@ -65,7 +65,7 @@ final class BackPressure implements Pressure {
     return reported > 0 && reported <= processes && now < expiry ? reported + 1 : 0;
   }
 
-  /** Remembers that a message from the peer has caused a reply on a channel under pressure. */
+  /** Remembers that a message from the peer has caused a follow-up on a channel under pressure. */
   void leadsTo(Pressure channel) {
     downstream = channel;
   }

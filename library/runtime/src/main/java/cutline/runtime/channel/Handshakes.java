@@ -224,7 +224,7 @@ public final class Handshakes {
         startup.stale(peer, report, peers, now);
         hellos.refuse(session, Hellos.refusal(Refusal.Code.LOG_MISMATCH, report.reason()));
       }
-      case HelloVerdict.Welcome unused when mustWait(peer) ->
+      case HelloVerdict.Welcome _ when mustWait(peer) ->
           hellos.refuse(
               session, Hellos.refusal(Refusal.Code.NOT_READY, "a restore is in progress"));
       case HelloVerdict.Welcome(SequenceSet receivedByPeer) -> {

@@ -202,7 +202,7 @@ public final class StartupCheck {
       String cause = causeOf.apply(result);
       if (cause != null) {
         awaited.add(result.peer);
-        byCause.computeIfAbsent(cause, unused -> new ArrayList<>()).add(result.peer);
+        byCause.computeIfAbsent(cause, _ -> new ArrayList<>()).add(result.peer);
       }
     }
     String causes =
@@ -463,12 +463,12 @@ public final class StartupCheck {
     }
     switch (hellos.judge(peer, hello)) {
       case HelloVerdict.Stale(Peer.StaleReport report) -> stale(peer, report, hellos.peers(), now);
-      case HelloVerdict unused when hello.getOccupied() -> probe.heard(Answer.OCCUPIED, "", now);
+      case HelloVerdict _ when hello.getOccupied() -> probe.heard(Answer.OCCUPIED, "", now);
       case HelloVerdict.OtherEpoch() ->
           probe.heard(
               Answer.ABSENT, hello.getBlank() ? "hasn't joined yet" : "in another epoch", now);
-      case HelloVerdict.Refused unused -> probe.heard(Answer.ABSENT, "stale itself", now);
-      case HelloVerdict.Welcome unused -> verified(peer, hello, now);
+      case HelloVerdict.Refused _ -> probe.heard(Answer.ABSENT, "stale itself", now);
+      case HelloVerdict.Welcome _ -> verified(peer, hello, now);
     }
   }
 

@@ -31,8 +31,8 @@ public final class FileErrors {
 
   private static String reason(IOException e) {
     return switch (e) {
-      case NoSuchFileException unused -> "no such file";
-      case AccessDeniedException unused -> "permission denied";
+      case NoSuchFileException _ -> "no such file";
+      case AccessDeniedException _ -> "permission denied";
 
       case FileSystemException other when other.getReason() != null -> other.getReason();
       default -> String.valueOf(e.getMessage());

@@ -3,7 +3,7 @@ package cutline.runtime.keyed;
 import static cutline.runtime.Invariant.check;
 
 import com.google.protobuf.ByteString;
-import cutline.runtime.RequestMaps;
+import cutline.runtime.ReservedMaps;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.process.BufferedStore;
@@ -218,7 +218,7 @@ final class ChangeLog {
       String[] parts = entry.getKey().split(" ", 2);
       String key = KeyedState.key(parts[0], parts.length == 2 ? parts[1] : "");
       Cell cell = new Cell(key, KeyedState.requireFit(key, entry.getValue().toByteArray()));
-      hasRequests |= RequestMaps.isReserved(key);
+      hasRequests |= ReservedMaps.isReserved(key);
       while (!writer.add(cell)) {
         store.put(key(number++), writer.take());
         store.commitIfLarge();

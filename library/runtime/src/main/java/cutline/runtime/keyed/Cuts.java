@@ -130,7 +130,7 @@ public final class Cuts {
 
   /** Returns whether a store {@link #has} a snapshot's cut. */
   public static boolean isStored(BufferedStore store, SnapshotId id) throws Store.StoreException {
-    return new Cuts(store, Integer.MAX_VALUE, unused -> {}).has(id);
+    return new Cuts(store, Integer.MAX_VALUE, _ -> {}).has(id);
   }
 
   /**

@@ -5,7 +5,7 @@ import static cutline.runtime.Invariant.check;
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.DueTime;
-import cutline.runtime.RequestMaps;
+import cutline.runtime.ReservedMaps;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.store.Store;
@@ -104,7 +104,7 @@ public final class KeyedState {
             advance();
             if (name.equals(DueTime.MAP)) {
               timers.changed(cell.key(), null, cell.value());
-            } else if (RequestMaps.isReserved(name)) {
+            } else if (ReservedMaps.isReserved(name)) {
               requests.loaded(cell);
             }
             return true;
@@ -146,7 +146,7 @@ public final class KeyedState {
    * @throws IllegalArgumentException if the name or the key is invalid
    */
   public static String key(String name, String key) {
-    return (RequestMaps.isReserved(name) ? name : requireName(name)) + " " + requireKey(name, key);
+    return (ReservedMaps.isReserved(name) ? name : requireName(name)) + " " + requireKey(name, key);
   }
 
   static String requireKey(String name, String key) {
@@ -237,7 +237,7 @@ public final class KeyedState {
 
   /** Changes an entry. If {@code value} is {@code null}, deletes the entry. */
   void set(String key, byte @Nullable [] value) {
-    if (value != null && RequestMaps.isReserved(key)) {
+    if (value != null && ReservedMaps.isReserved(key)) {
       requests.made(key, value, forgotten -> set(forgotten, null));
     }
     change(key, value, added -> sorted.put(key, added));
@@ -253,7 +253,7 @@ public final class KeyedState {
     keepForCuts(key, old);
     if (DueTime.isTimer(key)) {
       timers.changed(key, get(key), value);
-    } else if (RequestMaps.isReserved(key)) {
+    } else if (ReservedMaps.isReserved(key)) {
       requests.changed(key, old, value);
     }
     Cell cell = entries.set(key, value);
@@ -416,7 +416,7 @@ public final class KeyedState {
       // Entries that grow may have to wait for those that shrink, so that memory never holds more
       // than a batch beyond what it held at either cut.
       if (!undo(cut, entries.liveBytes() + store.largeBatch(), withNotes, time)) {
-        var unused = undo(cut, Long.MAX_VALUE, withNotes, time);
+        var _ = undo(cut, Long.MAX_VALUE, withNotes, time);
       }
     }
     requests.listForgotten(withNotes, time, this::rollBack);

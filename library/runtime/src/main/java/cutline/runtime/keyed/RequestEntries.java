@@ -1,7 +1,7 @@
 package cutline.runtime.keyed;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import cutline.runtime.RequestMaps;
+import cutline.runtime.ReservedMaps;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.process.BufferedStore;
@@ -21,13 +21,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of {@link KeyedState} that is in the {@link RequestMaps}: how large it is, and what a
+ * The part of {@link KeyedState} that is in the {@link ReservedMaps}: how large it is, and what a
  * restore forgets of it.
  *
  * <p>A restore can't undo what a service has done, so an operator must learn which requests were
  * made after the snapshot. Most of those have been answered, and have left the keyed state. So each
  * request also leaves a <i>note</i> in the newest cut, and a restore turns the notes of all cuts
- * that it undoes into entries of {@link RequestMaps#FORGOTTEN}. That map is itself restored first,
+ * that it undoes into entries of {@link ReservedMaps#FORGOTTEN}. That map is itself restored first,
  * so the list stays right even if a later snapshot is restored afterwards.
  */
 public final class RequestEntries {
@@ -38,14 +38,14 @@ public final class RequestEntries {
   }
 
   /** Starts the key of a note. The key of the request's entry follows. */
-  private static final String NOTE = RequestMaps.FORGOTTEN + "? ";
+  private static final String NOTE = ReservedMaps.FORGOTTEN + "? ";
 
   /** The heap that an entry takes besides its key and its value. */
   private static final int OVERHEAD = 80;
 
   private static final long MAX_FORGOTTEN_HEAP = Runtime.getRuntime().maxMemory() / 8;
   private static final String MORE_FORGOTTEN =
-      RequestMaps.FORGOTTEN + " " + RequestMaps.MORE_FORGOTTEN;
+      ReservedMaps.FORGOTTEN + " " + ReservedMaps.MORE_FORGOTTEN;
 
   private final BufferedStore store;
   private final Cuts cuts;
@@ -69,7 +69,7 @@ public final class RequestEntries {
 
   /** Throws an {@link IllegalArgumentException} if the entry is corrupt. */
   void loaded(Cell cell) {
-    var unused = decode(cell);
+    var _ = decode(cell);
     changed(cell.key(), null, cell.value());
   }
 
@@ -92,7 +92,7 @@ public final class RequestEntries {
       hasMarkedStore = true;
       store.put(StoreKey.NEEDS_0_2_0, new byte[0]);
     }
-    if (key.startsWith(RequestMaps.SERVICE)) {
+    if (key.startsWith(ReservedMaps.SERVICE)) {
       if (!hasCalledService) {
         hasCalledService = true;
         store.put(StoreKey.HAS_CALLED_SERVICE.key(), new byte[0]);
@@ -106,12 +106,12 @@ public final class RequestEntries {
   }
 
   private static String forgottenKey(String key) {
-    return RequestMaps.FORGOTTEN + " " + key.substring(RequestMaps.SERVICE.length());
+    return ReservedMaps.FORGOTTEN + " " + key.substring(ReservedMaps.SERVICE.length());
   }
 
   /** Returns the value that a restore puts back. A forgotten request's retention starts anew. */
   static byte @Nullable [] restored(KeyedEntry old, long time) throws MalformedException {
-    return old.hasValue() && old.getKey().startsWith(RequestMaps.FORGOTTEN)
+    return old.hasValue() && old.getKey().startsWith(ReservedMaps.FORGOTTEN)
         ? forgottenAt(time, old)
         : KeyedState.value(old);
   }
@@ -137,7 +137,7 @@ public final class RequestEntries {
               String key = isNote(entry) ? entry.getKey().substring(NOTE.length()) : null;
               if (key != null && entries.get(key) == null) {
                 boolean hasRoom =
-                    heap(RequestMaps.FORGOTTEN) < MAX_FORGOTTEN_HEAP
+                    heap(ReservedMaps.FORGOTTEN) < MAX_FORGOTTEN_HEAP
                         || entries.get(forgottenKey(key)) != null;
                 writer.write(
                     hasRoom ? forgottenKey(key) : MORE_FORGOTTEN, forgottenAt(time, entry));
@@ -165,8 +165,8 @@ public final class RequestEntries {
   /** Returns the names of the services that have unanswered requests. */
   public List<String> services() {
     return heap.keySet().stream()
-        .filter(map -> map.startsWith(RequestMaps.SERVICE))
-        .map(map -> map.substring(RequestMaps.SERVICE.length()))
+        .filter(map -> map.startsWith(ReservedMaps.SERVICE))
+        .map(map -> map.substring(ReservedMaps.SERVICE.length()))
         .toList();
   }
 

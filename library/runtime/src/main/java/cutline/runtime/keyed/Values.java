@@ -75,7 +75,7 @@ public final class Values {
       case null -> true;
       case Object same when same == earlier -> true;
       case Record record -> hasImmutableFields(record, earlier);
-      case Message unused -> true;
+      case Message _ -> true;
       case Object scalar when Scalars.contains(scalar.getClass()) -> true;
       case Collection<?> all ->
           FROZEN.contains(all.getClass()) && all.stream().allMatch(Values::isImmutable);
@@ -83,8 +83,8 @@ public final class Values {
           FROZEN.contains(map.getClass())
               && map.entrySet().stream()
                   .allMatch(each -> isImmutable(each.getKey()) && isImmutable(each.getValue()));
-      case Enum<?> unused -> true;
-      case Object[] unused -> false;
+      case Enum<?> _ -> true;
+      case Object[] _ -> false;
       default -> value.getClass().getPackageName().equals("java.time");
     };
   }

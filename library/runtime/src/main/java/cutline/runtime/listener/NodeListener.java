@@ -34,16 +34,16 @@ public interface NodeListener<S, M> {
   }
 
   /**
-   * Returns whether {@link #decided} needs the states and messages of this request's snapshot. If
-   * not, they are left out, and never decoded. If they can't be decoded, the result is ABORTED,
-   * although the snapshot can be restored.
+   * Returns whether {@link #decided} needs the states and messages of the snapshot with this
+   * request id. If not, they are left out, and never decoded. If they can't be decoded, the result
+   * is ABORTED, although the snapshot can be restored.
    */
-  default boolean needsContent(String request) {
+  default boolean needsContent(String requestId) {
     return true;
   }
 
   /** Called when a snapshot that this process initiated has ended, whether it succeeded or not. */
-  default void decided(String request, DecidedSnapshot<S, M> decided) {}
+  default void decided(String requestId, DecidedSnapshot<S, M> decided) {}
 
   /**
    * Called when a restore that this process coordinated has ended. After a successful restore, some
@@ -51,7 +51,7 @@ public interface NodeListener<S, M> {
    *
    * @param failure why nothing was restored, in a sentence; {@code null} if the restore succeeded
    */
-  default void restoreEnded(String request, @Nullable String failure) {}
+  default void restoreEnded(String requestId, @Nullable String failure) {}
 
   /** Called when this process has agreed to restore a snapshot. The restore may still fail. */
   default void restoring(String coordinator, SnapshotId snapshot) {}

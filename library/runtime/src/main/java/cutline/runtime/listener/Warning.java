@@ -20,7 +20,7 @@ public record Warning(Kind kind, String sentence, @Nullable SnapshotId snapshot)
     WRONG_IDENTITY,
     /** This process has confirmed nothing for a while, because it is waiting for its peers. */
     WAITING,
-    /** A connection or a request was refused for any other reason. */
+    /** A connection or a call was refused for any other reason. */
     REFUSED,
     /** This process's store is stale: it was started from an old copy. */
     OUTDATED_STATE,

@@ -45,7 +45,7 @@ final class Calls {
     if (refusal == null) {
       // A call that only reads commits nothing, so it wouldn't notice that a standby has fenced
       // this process. Without this check, it could answer from a state that is out of date.
-      ownerCheck.request();
+      ownerCheck.require();
     }
     Exception failure = refusal == null ? invoke(call, invoker) : refusal;
     if (failure != null) {

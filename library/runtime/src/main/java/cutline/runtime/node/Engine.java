@@ -5,9 +5,9 @@ import cutline.runtime.EngineApplication;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.Invariant;
 import cutline.runtime.NodeConfig;
+import cutline.runtime.application.Deliveries;
 import cutline.runtime.application.Ticks;
 import cutline.runtime.application.Transactions;
-import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.application.UserCode;
 import cutline.runtime.channel.Links;
 import cutline.runtime.channel.Mail;
@@ -60,7 +60,8 @@ public final class Engine<S, M> {
   private final Answers answers = new Answers();
 
   /**
-   * The successful restores that the listener hasn't been told of yet: a deadline for each request.
+   * The successful restores that the listener hasn't been told of yet: a deadline for each request
+   * id.
    */
   private final Map<String, Long> unreportedRestores = new TreeMap<>();
 
@@ -334,10 +335,10 @@ public final class Engine<S, M> {
    */
   private void release(long now) {
     Invariant.check(context.store().isEmpty(), "nothing leaves a process before its commit");
-    UndeliveredMessages<?> undelivered = epoch.transactions().undelivered();
+    Deliveries<?> deliveries = epoch.transactions().deliveries();
     for (Peer peer : epoch.peers()) {
-      peer.transmit(now, undelivered.stopReason(peer.name()));
-      context.listener().measured(peer.name(), peer.backlog(), undelivered.isBlocked(peer.name()));
+      peer.transmit(now, deliveries.stopReason(peer.name()));
+      context.listener().measured(peer.name(), peer.backlog(), deliveries.isBlocked(peer.name()));
     }
     startup.sendProbes(epoch.peers(), now);
     epoch.handshakes().runDue(now);
@@ -359,11 +360,16 @@ public final class Engine<S, M> {
     RestoreProtocol.Attempt attempt = restore.attempt();
     try {
       StoredProcess.restore(
-          context.store(), attempt.snapshot(), attempt.epoch(), attempt.id(), 0, restore.request());
+          context.store(),
+          attempt.snapshot(),
+          attempt.epoch(),
+          attempt.id(),
+          0,
+          restore.requestId());
       Epoch<S, M> next = load(new LocalProcess(context), /* acceptsLoss= */ false);
       epoch.end(restore);
       epoch = next;
-      if (context.config().isLibrary() && !restore.request().isEmpty()) {
+      if (context.config().isLibrary() && !restore.requestId().isEmpty()) {
         next.transactions().pause().beginAnnouncement(context.step().now());
       }
     } catch (Store.StoreException e) {

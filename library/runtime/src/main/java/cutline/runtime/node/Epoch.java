@@ -60,8 +60,9 @@ final class Epoch<S, M> {
       local.skipLostIncarnations();
       peers.clearStaleReports(); // A peer that remembers a lost message will report that again.
     }
-    // Here is the one cycle: the snapshot machine delivers a message, the application replies, and
-    // the machine counts the reply. So the application reaches the machine through this epoch.
+    // Here is the one cycle: the snapshot machine delivers a message, the application sends a
+    // follow-up, and
+    // the machine counts that. So the application reaches the machine through this epoch.
     transactions =
         new Transactions<>(context, userCode, local, peers, keyed, mailbox, this::machine);
     snapshots =
@@ -110,7 +111,7 @@ final class Epoch<S, M> {
     if (!hasResumed) {
       hasResumed = true;
       handshakes.advance(now);
-      transactions.undelivered().replay();
+      transactions.deliveries().replay();
       transactions.events().reportStart(transactions.userCode()::capture);
       local.membership().reportChange();
       snapshots.resume(now);
@@ -138,7 +139,7 @@ final class Epoch<S, M> {
 
   void checkInvariants() {
     peers.checkInvariants(machine());
-    transactions.undelivered().checkInvariants();
+    transactions.deliveries().checkInvariants();
     snapshots.checkInvariants();
   }
 }

@@ -4,9 +4,9 @@ import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.application.ApplicationInvoker;
+import cutline.runtime.application.Deliveries;
 import cutline.runtime.application.Pause;
 import cutline.runtime.application.Transactions;
-import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.Handshakes;
 import cutline.runtime.channel.Mail;
 import cutline.runtime.channel.Mailbox;
@@ -53,7 +53,7 @@ final class Inboxes {
   private final NodeContext<?, ?> context;
   private final PeerSet peers;
   private final Handshakes handshakes;
-  private final UndeliveredMessages<?> undelivered;
+  private final Deliveries<?> deliveries;
   private final ApplicationInvoker<?, ?> invoker;
   private final Pause pause;
   private final SnapshotProtocols<?, ?> snapshots;
@@ -76,7 +76,7 @@ final class Inboxes {
     this.context = context;
     this.peers = peers;
     this.handshakes = handshakes;
-    this.undelivered = transactions.undelivered();
+    this.deliveries = transactions.deliveries();
     this.invoker = transactions.invoker();
     this.pause = transactions.pause();
     this.snapshots = snapshots;
@@ -109,7 +109,7 @@ final class Inboxes {
         applyOrReject(peer, numbered.entry(), now);
       } else {
         inbox(peer, session).entries().add(numbered);
-        if (undelivered.isFull(peer.name())) {
+        if (deliveries.isFull(peer.name())) {
           peer.acknowledgeBy(now); // Tells the peer why its entry has to wait.
         }
       }
@@ -174,7 +174,7 @@ final class Inboxes {
 
   /** Returns whether a peer's entries wait behind a message that its channel has no room for. */
   private boolean isStalled(Peer peer) {
-    return undelivered.isBlocked(peer.name())
+    return deliveries.isBlocked(peer.name())
         && turns.stream().anyMatch(inbox -> inbox.session() == peer.session() && !isReady(inbox));
   }
 
@@ -183,7 +183,7 @@ final class Inboxes {
    * process, so it waits until the peers have verified that the store isn't stale.
    */
   private boolean hasStoredWork() {
-    return undelivered.canDeliver() && context.status().mayConnect();
+    return deliveries.canDeliver() && context.status().mayConnect();
   }
 
   long dueAt(long now) {
@@ -218,7 +218,7 @@ final class Inboxes {
   }
 
   private boolean deliverStored() {
-    return hasStoredWork() && undelivered.deliverNext();
+    return hasStoredWork() && deliveries.deliverNext();
   }
 
   /**
@@ -250,7 +250,7 @@ final class Inboxes {
   }
 
   private boolean isReady(Inbox inbox) {
-    return undelivered.accepts(inbox.peer().name())
+    return deliveries.accepts(inbox.peer().name())
         || !inbox.entries().element().entry().hasMessage();
   }
 
@@ -319,7 +319,7 @@ final class Inboxes {
           snapshots.restores().prepareArrived(peer, entry.getRestorePrepare(), now);
       case RESTORE_VOTE -> snapshots.restores().voteArrived(peer, entry.getRestoreVote());
       case RESTORE_ABORT -> snapshots.restores().abortArrived(peer, entry.getRestoreAbort());
-      case KEYED_REQUEST -> snapshots.fetcher().requestArrived(peer, entry.getKeyedRequest());
+      case KEYED_REQUEST -> snapshots.fetcher().queryArrived(peer, entry.getKeyedRequest());
       case KEYED_PIECE -> snapshots.fetcher().pieceArrived(peer, entry.getKeyedPiece());
       case CONTENT_NOT_SET -> throw new MalformedException("an entry without content");
     }

@@ -11,9 +11,9 @@ import cutline.runtime.EngineRefusedException;
 import cutline.runtime.RestoredException;
 import cutline.runtime.Sender;
 import cutline.runtime.application.ApplicationInvoker;
+import cutline.runtime.application.Deliveries;
 import cutline.runtime.application.TransactionSender;
 import cutline.runtime.application.Transactions;
-import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.WireMessages;
 import cutline.runtime.encoding.MalformedException;
@@ -70,15 +70,15 @@ public final class NodeAccess<S, M> implements Sender<M> {
   /**
    * Starts a snapshot. The result is reported to {@link NodeListener#decided}.
    *
-   * @param request the request id. Repeating a request doesn't start another snapshot, but the
+   * @param requestId names this attempt. Repeating an id doesn't start another snapshot, but the
    *     result is reported again
    * @param timeout how long to wait for the reports of all processes, from zero to one day; three
    *     times the largest message delay is added
    */
-  public Initiation initiate(String request, Duration timeout) {
-    Objects.requireNonNull(request, "a snapshot needs a request id");
+  public Initiation initiate(String requestId, Duration timeout) {
+    Objects.requireNonNull(requestId, "a snapshot needs a request id");
     try {
-      return snapshots().initiator().initiate(request, timeout, begin(timeout));
+      return snapshots().initiator().initiate(requestId, timeout, begin(timeout));
     } catch (AssertionError e) {
       throw sender().remember(e);
     }
@@ -87,11 +87,9 @@ public final class NodeAccess<S, M> implements Sender<M> {
   /**
    * Ends a snapshot that this process has initiated, as if its timeout had expired. Does nothing if
    * the snapshot is already decided.
-   *
-   * @param request the request id
    */
-  public void cancel(String request) {
-    snapshots().initiator().cancel(request);
+  public void cancel(String requestId) {
+    snapshots().initiator().cancel(requestId);
   }
 
   /**
@@ -99,26 +97,26 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * all running snapshots are aborted. If the restore fails, no process is restored. The outcome is
    * reported to {@link NodeListener#restoreEnded}.
    *
-   * @param request the request id. Repeating a request starts another restore only if the first one
-   *     has failed
+   * @param requestId names this attempt. Repeating an id starts another restore only if the first
+   *     one has failed
    * @param timeout how long to wait for all processes to be ready, from zero to one day; three
    *     times the largest message delay is added
    * @throws EngineRefusedException if the restore can't start
    */
-  public void restore(String request, SnapshotId snapshot, Duration timeout) {
-    restore(request, snapshot, OptionalInt.empty(), timeout);
+  public void restore(String requestId, SnapshotId snapshot, Duration timeout) {
+    restore(requestId, snapshot, OptionalInt.empty(), timeout);
   }
 
   /**
    * Like {@link #restore(String, SnapshotId, Duration)}, but refuses a snapshot with another {@link
    * TaggedId#tag}. Pass the tag whenever the id may come from another system, such as from a file.
    */
-  public void restore(String request, SnapshotId snapshot, OptionalInt tag, Duration timeout) {
-    if (request.isEmpty()) {
+  public void restore(String requestId, SnapshotId snapshot, OptionalInt tag, Duration timeout) {
+    if (requestId.isEmpty()) {
       throw new IllegalArgumentException("a restore needs a request id");
     }
     try {
-      snapshots().restores().begin(request, snapshot, tag, timeout, begin(timeout));
+      snapshots().restores().begin(requestId, snapshot, tag, timeout, begin(timeout));
     } catch (AssertionError e) {
       throw sender().remember(e);
     }
@@ -169,7 +167,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
 
   /** Returns the message at the head of each blocked channel, sorted by sender. */
   public List<BlockedMessage<M>> blockedMessages() {
-    return transactions().undelivered().list();
+    return transactions().deliveries().list();
   }
 
   /**
@@ -178,7 +176,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * @throws EngineRefusedException if there is no such message, or the delivery fails again
    */
   public void retry(String id) {
-    unblock(undelivered -> undelivered.retry(id));
+    unblock(deliveries -> deliveries.retry(id));
   }
 
   /**
@@ -187,17 +185,17 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * @throws EngineRefusedException if there is no such message
    */
   public void drop(String id) {
-    unblock(undelivered -> undelivered.drop(id));
+    unblock(deliveries -> deliveries.drop(id));
   }
 
   /**
    * Retries or drops a blocked message. That can't be undone, so the call's own changes are kept
    * before and after it.
    */
-  private void unblock(Consumer<UndeliveredMessages<M>> action) {
+  private void unblock(Consumer<Deliveries<M>> action) {
     try {
       invoker().savepoint();
-      action.accept(transactions().undelivered());
+      action.accept(transactions().deliveries());
       invoker().savepoint();
     } catch (AssertionError e) {
       throw sender().remember(e);
@@ -236,7 +234,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
     return engine.context().status().state();
   }
 
-  /** Returns the peers that must verify this process's store before it confirms a request. */
+  /** Returns the peers that must verify this process's store before it confirms a call. */
   public List<String> awaitedPeers() {
     return engine.awaitedPeers();
   }
@@ -280,7 +278,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
                 peer.incarnation() != null,
                 epoch.machine().sentTo(peer.index()),
                 epoch.machine().receivedFrom(peer.index()),
-                transactions().undelivered().count(peer.name())))
+                transactions().deliveries().count(peer.name())))
         .toList();
   }
 

@@ -23,7 +23,7 @@ final class OwnerCheck {
   }
 
   /** Requires a proof before anything leaves in this step. */
-  void request() {
+  void require() {
     planAfter(0);
   }
 

@@ -47,8 +47,8 @@ public record StoredProcess(
     List<String> processes,
     Map<String, Long> incarnations) {
 
-  /** How many successful restore requests are remembered, so that they aren't carried out twice. */
-  private static final int MAX_REQUESTS = 16;
+  /** How many request ids of successful restores are remembered, so that none restores twice. */
+  private static final int MAX_REQUEST_IDS = 16;
 
   /**
    * Returns a value that was stored with {@link NodeAccess#store}; empty if there is none. The
@@ -214,17 +214,14 @@ public record StoredProcess(
     restore(buffered, snapshot, epoch, attempt, incarnation, "");
   }
 
-  /**
-   * Restores a process. {@code request} is the id of the request for the restore; empty unless this
-   * process coordinated the restore.
-   */
+  /** Restores a process. {@code requestId} is empty unless this process coordinated the restore. */
   static void restore(
       BufferedStore buffered,
       SnapshotId snapshot,
       long epoch,
       String attempt,
       long incarnation,
-      String request)
+      String requestId)
       throws Store.StoreException {
     SavedProcess process = process(buffered);
     List<SnapshotId> failed = failedByRestore(buffered, process.getName(), snapshot);
@@ -265,9 +262,9 @@ public record StoredProcess(
       buffered.putChunks(StoreKey.STATE.key(), state, 0);
     }
     KeyedState.beginRestore(buffered, snapshot, buffered.contains(PartKey.KEYED.key(snapshot)));
-    List<String> requests = new ArrayList<>(process.getRestoreRequestsList());
-    if (!request.isEmpty()) {
-      requests.add(LocalProcess.storedRequest(request, snapshot));
+    List<String> requestIds = new ArrayList<>(process.getRestoreRequestsList());
+    if (!requestId.isEmpty()) {
+      requestIds.add(LocalProcess.storedRequestId(requestId, snapshot));
     }
     buffered.put(
         StoreKey.PROCESS.key(),
@@ -279,7 +276,8 @@ public record StoredProcess(
             .setRestored(SnapshotIds.encode(snapshot))
             .clearRestoreRequests()
             .addAllRestoreRequests(
-                requests.subList(Math.max(0, requests.size() - MAX_REQUESTS), requests.size()))
+                requestIds.subList(
+                    Math.max(0, requestIds.size() - MAX_REQUEST_IDS), requestIds.size()))
             .build());
     buffered.commit();
   }

@@ -92,7 +92,7 @@ public final class Watchdog implements AutoCloseable {
     this.log = log;
     this.thread = thread;
     long interval = CHECK_INTERVAL.toMillis();
-    var unused = thread.scheduleWithFixedDelay(this::check, 0, interval, TimeUnit.MILLISECONDS);
+    var _ = thread.scheduleWithFixedDelay(this::check, 0, interval, TimeUnit.MILLISECONDS);
   }
 
   /** Returns the object to which the engine must report, through its listener. */

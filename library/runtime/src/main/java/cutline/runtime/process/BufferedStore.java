@@ -117,7 +117,7 @@ public final class BufferedStore {
   /** Returns the committed value of {@link #putChunks}; {@code null} if there is none. */
   public byte @Nullable [] getChunks(String key) throws Store.StoreException {
     List<ByteString> chunks = new ArrayList<>();
-    scan(key, (unused, chunk) -> chunks.add(UnsafeByteOperations.unsafeWrap(chunk)));
+    scan(key, (_, chunk) -> chunks.add(UnsafeByteOperations.unsafeWrap(chunk)));
     return chunks.isEmpty() ? null : ByteString.copyFrom(chunks).toByteArray();
   }
 

@@ -158,12 +158,12 @@ public final class LocalProcess {
     return restored;
   }
 
-  /** Returns whether this request has already led to a restore. Old requests are forgotten. */
-  public boolean hasRestored(String request, SnapshotId snapshot) {
-    return stored.getRestoreRequestsList().contains(storedRequest(request, snapshot));
+  /** Returns whether this request id has already led to a restore. Old ids are forgotten. */
+  public boolean hasRestored(String requestId, SnapshotId snapshot) {
+    return stored.getRestoreRequestsList().contains(storedRequestId(requestId, snapshot));
   }
 
-  public static String storedRequest(String request, SnapshotId snapshot) {
-    return snapshot + " " + request;
+  public static String storedRequestId(String requestId, SnapshotId snapshot) {
+    return snapshot + " " + requestId;
   }
 }

@@ -66,7 +66,7 @@ public final class Initiator<S, M> {
   private final Map<SnapshotId, Undecided> undecided = new LinkedHashMap<>();
   private long saveAt;
 
-  /** The last decisions, so that a repeated request returns the same snapshot. */
+  /** The last decisions, so that a repeated request id returns the same snapshot. */
   private final LinkedHashMap<String, Past> past = new LinkedHashMap<>();
 
   /**
@@ -83,7 +83,7 @@ public final class Initiator<S, M> {
    * up the timeout.
    */
   private record Undecided(
-      String request,
+      String requestId,
       Duration timeout,
       long startedAt,
       Assembly<LocalSnapshot, ByteString> assembly,
@@ -95,7 +95,7 @@ public final class Initiator<S, M> {
     }
 
     Undecided canceled() {
-      return new Undecided(request, Duration.ZERO, startedAt, assembly, fragments, true);
+      return new Undecided(requestId, Duration.ZERO, startedAt, assembly, fragments, true);
     }
   }
 
@@ -119,15 +119,15 @@ public final class Initiator<S, M> {
   /**
    * Starts a snapshot. If this request id has already started one, returns that snapshot instead.
    */
-  public Initiation initiate(String request, Duration timeout, long now) {
+  public Initiation initiate(String requestId, Duration timeout, long now) {
     for (Map.Entry<SnapshotId, Undecided> snapshot : undecided.entrySet()) {
-      if (snapshot.getValue().request().equals(request)) {
+      if (snapshot.getValue().requestId().equals(requestId)) {
         return new Initiation.Started(snapshot.getKey());
       }
     }
-    Past earlier = past.get(request);
+    Past earlier = past.get(requestId);
     if (earlier != null) {
-      return repeat(request, earlier);
+      return repeat(requestId, earlier);
     }
     SnapshotId restoring = context.status().restoring();
     if (restoring != null) {
@@ -141,16 +141,16 @@ public final class Initiator<S, M> {
     if (initiation instanceof Initiation.Started started) {
       local.save(started.id().number());
       undecided.put(
-          started.id(), undecided(started.id(), request, context.totalTimeout(timeout), now));
+          started.id(), undecided(started.id(), requestId, context.totalTimeout(timeout), now));
       save(now);
     }
     return initiation;
   }
 
-  private Initiation repeat(String request, Past earlier) {
+  private Initiation repeat(String requestId, Past earlier) {
     try {
       var inMemory = earlier.result();
-      tell(request, earlier, inMemory == null ? read(earlier.id(), earlier.saved()) : inMemory);
+      tell(requestId, earlier, inMemory == null ? read(earlier.id(), earlier.saved()) : inMemory);
       return new Initiation.Started(earlier.id());
     } catch (Store.StoreException e) {
       return new Initiation.Busy(
@@ -159,9 +159,9 @@ public final class Initiator<S, M> {
   }
 
   /** Ends an undecided snapshot at the end of this step. */
-  public void cancel(String request) {
+  public void cancel(String requestId) {
     undecided.replaceAll(
-        (id, snapshot) -> snapshot.request().equals(request) ? snapshot.canceled() : snapshot);
+        (id, snapshot) -> snapshot.requestId().equals(requestId) ? snapshot.canceled() : snapshot);
   }
 
   private void save(long now) {
@@ -173,16 +173,16 @@ public final class Initiator<S, M> {
           StoreKey.INITIATION.key(id.toString()),
           SavedInitiation.newBuilder()
               .setSnapshot(SnapshotIds.encode(id))
-              .setRequest(snapshot.request())
+              .setRequest(snapshot.requestId())
               .setTimeoutNanos(timeout)
               .setWaitedNanos(now - snapshot.startedAt())
               .build());
     });
   }
 
-  private Undecided undecided(SnapshotId id, String request, Duration timeout, long startedAt) {
+  private Undecided undecided(SnapshotId id, String requestId, Duration timeout, long startedAt) {
     return new Undecided(
-        request,
+        requestId,
         timeout,
         startedAt,
         new Assembly<>(id, context.topology().names()),
@@ -265,7 +265,7 @@ public final class Initiator<S, M> {
     byte[] whole =
         snapshot
             .fragments()
-            .computeIfAbsent(member, unused -> new Fragments())
+            .computeIfAbsent(member, _ -> new Fragments())
             .add(fragment.getFragment(), fragment.getFragments(), fragment.getData().toByteArray());
     return whole == null ? null : WireMessages.report(context.topology(), id, member, whole);
   }
@@ -367,7 +367,7 @@ public final class Initiator<S, M> {
         !result.isComplete() || result.states().size() == context.topology().size(),
         "a complete snapshot has the state of every process");
     Undecided snapshot = Objects.requireNonNull(undecided.remove(id));
-    String request = snapshot.request();
+    String requestId = snapshot.requestId();
     // A tag tells snapshots with the same id apart. Ids never repeat while this process runs, so
     // all of its snapshots can share one tag, which comes from its nonce.
     int tag = result.isComplete() ? Long.hashCode(context.nonce()) : 0;
@@ -385,29 +385,29 @@ public final class Initiator<S, M> {
     SavedInitiation saved =
         SavedInitiation.newBuilder()
             .setSnapshot(SnapshotIds.encode(id))
-            .setRequest(request)
+            .setRequest(requestId)
             .setDecision(wired)
             .setTookNanos(now - snapshot.startedAt())
             .build();
     store.put(StoreKey.INITIATION.key(id.toString()), saved);
     Past decided = new Past(id, saved, result);
-    past.put(request, decided);
-    context.afterCommit(() -> past.replace(request, new Past(id, saved, null)));
+    past.put(requestId, decided);
+    context.afterCommit(() -> past.replace(requestId, new Past(id, saved, null)));
     if (past.size() > limits.kept()) {
       delete(past.pollFirstEntry().getValue().id());
     }
     participant.decided(id, result.status(), wired);
-    tell(request, decided, result);
+    tell(requestId, decided, result);
   }
 
   /** Passes a decision to the listener. It is durable first, so a failing codec can't repeat it. */
   private void tell(
-      String request, Past snapshot, SnapshotResult<LocalSnapshot, ByteString> result) {
+      String requestId, Past snapshot, SnapshotResult<LocalSnapshot, ByteString> result) {
     context.afterCommit(() -> {
-      var decoded = decode(snapshot.id(), result, context.listener().needsContent(request));
+      var decoded = decode(snapshot.id(), result, context.listener().needsContent(requestId));
       int tag = decoded.isComplete() ? snapshot.saved().getDecision().getTag() : 0;
       Duration took = Duration.ofNanos(snapshot.saved().getTookNanos());
-      context.listener().decided(request, new DecidedSnapshot<>(decoded, took, tag));
+      context.listener().decided(requestId, new DecidedSnapshot<>(decoded, took, tag));
     });
   }
 
@@ -471,7 +471,7 @@ public final class Initiator<S, M> {
           }
           all.put(SnapshotIds.decode(saved.getSnapshot()), saved);
         });
-    // Parses every report now, so that a corrupt one fails the start, and not a later request.
+    // Parses every report now, so that a corrupt one fails the start, and not a later call.
     store.scan(StoreKey.REPORT.key(), SavedReport.parser(), (key, saved) -> {});
     for (Map.Entry<SnapshotId, SavedInitiation> each : all.entrySet()) {
       SavedInitiation saved = each.getValue();

@@ -32,12 +32,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the keyed state of a complete snapshot from all processes, and answers their requests for
- * it. A process requests a few pieces at a time from each process, so a fetch neither fills a
+ * Fetches the keyed state of a complete snapshot from all processes, and answers their queries for
+ * it. A process asks for a few pieces at a time from each process, so a fetch neither fills a
  * connection nor holds up other work.
  *
- * <p>Requests and pieces bypass the channel's log, which would write the whole state to disk once
- * more. Instead, a request is repeated on each new connection. So a process that crashes answers
+ * <p>Queries and pieces bypass the channel's log, which would write the whole state to disk once
+ * more. Instead, a query is repeated on each new connection. So a process that crashes answers
  * after its restart.
  */
 public final class KeyedStateFetcher {
@@ -47,19 +47,19 @@ public final class KeyedStateFetcher {
     KeyedPiece.Builder piece(SnapshotId id, String after) throws Store.StoreException;
   }
 
-  private static final int PIECES_PER_REQUEST = 8;
+  private static final int PIECES_PER_QUERY = 8;
 
   private final NodeContext<?, ?> context;
   private final PeerSet peers;
   private final Source source;
   private final Map<SnapshotId, Fetch> fetches = new LinkedHashMap<>();
 
-  /** The peers' requests, oldest first. Each step answers one, so that other work gets its turn. */
-  private final Deque<PeerRequest> unanswered = new ArrayDeque<>();
+  /** The peers' queries, oldest first. Each step answers one, so that other work gets its turn. */
+  private final Deque<PeerQuery> unanswered = new ArrayDeque<>();
 
-  private record PeerRequest(
-      Peer peer, @Nullable Session session, SnapshotId id, KeyedRequest request) {
-    /** Returns whether the request's connection has ended. The peer repeats it on the next one. */
+  private record PeerQuery(
+      Peer peer, @Nullable Session session, SnapshotId id, KeyedRequest query) {
+    /** Returns whether the query's connection has ended. The peer repeats it on the next one. */
     boolean isObsolete() {
       return peer.session() != session;
     }
@@ -81,7 +81,7 @@ public final class KeyedStateFetcher {
     /** The key that the next piece starts after. */
     String after = "";
 
-    /** The connection on which the next piece was requested; {@code null} if it hasn't been. */
+    /** The connection on which the next piece was asked for; {@code null} if it hasn't been. */
     @Nullable Session session;
 
     /**
@@ -112,32 +112,32 @@ public final class KeyedStateFetcher {
     context.topology().names().forEach(process -> fetch.awaited().put(process, new Awaited()));
   }
 
-  public void requestArrived(Peer peer, KeyedRequest request) throws MalformedException {
-    SnapshotId id = SnapshotIds.decode(request.getSnapshot());
+  public void queryArrived(Peer peer, KeyedRequest query) throws MalformedException {
+    SnapshotId id = SnapshotIds.decode(query.getSnapshot());
     if (context.topology().index(id.initiator()) < 0
-        || Integer.toUnsignedLong(request.getMore()) >= PIECES_PER_REQUEST
-        || request.getAfter().length() > KeyedState.MAX_WHOLE_KEY_LENGTH) {
+        || Integer.toUnsignedLong(query.getMore()) >= PIECES_PER_QUERY
+        || query.getAfter().length() > KeyedState.MAX_WHOLE_KEY_LENGTH) {
       throw new MalformedException("an invalid request for keyed state");
     }
-    List<PeerRequest> earlier = unanswered.stream().filter(each -> each.peer() == peer).toList();
+    List<PeerQuery> earlier = unanswered.stream().filter(each -> each.peer() == peer).toList();
     if (earlier.size() >= context.config().limits().maxSnapshots()) {
       unanswered.remove(earlier.getFirst()); // The peer can't be waiting for that many fetches.
     }
-    unanswered.add(new PeerRequest(peer, peer.session(), id, request));
+    unanswered.add(new PeerQuery(peer, peer.session(), id, query));
   }
 
-  private void answer(SnapshotId id, KeyedRequest request, Consumer<KeyedPiece> receiver) {
-    String after = request.getAfter();
-    int more = request.getMore();
+  private void answer(SnapshotId id, KeyedRequest query, Consumer<KeyedPiece> receiver) {
+    String after = query.getAfter();
+    int more = query.getMore();
     do {
-      KeyedPiece piece = piece(id, after).setRequest(request(id, after, more)).build();
+      KeyedPiece piece = piece(id, after).setRequest(query(id, after, more)).build();
       receiver.accept(piece);
       after = piece.getContinuesAfter();
       more--;
     } while (more >= 0 && !after.isEmpty());
   }
 
-  private static KeyedRequest request(SnapshotId id, String after, int more) {
+  private static KeyedRequest query(SnapshotId id, String after, int more) {
     return KeyedRequest.newBuilder()
         .setSnapshot(SnapshotIds.encode(id))
         .setAfter(after)
@@ -168,7 +168,7 @@ public final class KeyedStateFetcher {
   private void addInOrder(SnapshotId id, String process, KeyedPiece piece) {
     Fetch fetch = fetches.get(id);
     Awaited awaited = fetch == null ? null : fetch.awaited().get(process);
-    if (fetch == null || awaited == null || awaited.arrived.size() >= PIECES_PER_REQUEST) {
+    if (fetch == null || awaited == null || awaited.arrived.size() >= PIECES_PER_QUERY) {
       return;
     }
     awaited.arrived.put(piece.getRequest().getAfter(), piece);
@@ -220,28 +220,28 @@ public final class KeyedStateFetcher {
         .sum();
   }
 
-  /** Requests the next pieces, unless they are in flight. This process answers itself at once. */
-  private void requestNext(SnapshotId id, String process, Awaited awaited) {
-    KeyedRequest request = request(id, awaited.after, PIECES_PER_REQUEST - 1);
+  /** Asks for the next pieces, unless they are in flight. This process answers itself at once. */
+  private void askForNext(SnapshotId id, String process, Awaited awaited) {
+    KeyedRequest query = query(id, awaited.after, PIECES_PER_QUERY - 1);
     if (process.equals(context.name())) {
-      answer(id, request, piece -> addInOrder(id, process, piece));
+      answer(id, query, piece -> addInOrder(id, process, piece));
       return;
     }
     Peer peer = peers.get(process);
     if (peer.isConnected() && peer.session() != awaited.session) {
       awaited.session = peer.session();
       awaited.arrived.clear();
-      peer.sendUnlogged(Entry.newBuilder().setKeyedRequest(request));
+      peer.sendUnlogged(Entry.newBuilder().setKeyedRequest(query));
     }
   }
 
-  /** Answers a request, continues each fetch, and handles expired deadlines. */
+  /** Answers a query, continues each fetch, and handles expired deadlines. */
   public void runDue(long now) {
-    PeerRequest next = unanswered.poll();
+    PeerQuery next = unanswered.poll();
     if (next != null && !next.isObsolete()) {
       answer(
           next.id(),
-          next.request(),
+          next.query(),
           piece -> next.peer().sendUnlogged(Entry.newBuilder().setKeyedPiece(piece)));
     }
     if (fetches.isEmpty()) {
@@ -250,7 +250,7 @@ public final class KeyedStateFetcher {
     new LinkedHashMap<>(fetches)
         .forEach((id, fetch) -> {
           new TreeMap<>(fetch.awaited())
-              .forEach((process, awaited) -> requestNext(id, process, awaited));
+              .forEach((process, awaited) -> askForNext(id, process, awaited));
           if (fetch.deadline() <= now) {
             fail(
                 id,

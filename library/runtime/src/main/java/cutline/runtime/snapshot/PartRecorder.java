@@ -168,7 +168,7 @@ public final class PartRecorder<S, M> {
     recording(id).add(arrival.from(), arrival.bytes());
     messageBytes += arrival.bytes().size();
     unsaved
-        .computeIfAbsent(id, unused -> new ArrayList<>())
+        .computeIfAbsent(id, _ -> new ArrayList<>())
         .add(SavedMessage.newBuilder().setFrom(arrival.from()).setMessage(arrival.bytes()).build());
   }
 

@@ -62,11 +62,11 @@ import org.jspecify.annotations.Nullable;
  * promise, and a promise binds until the member learns the outcome. So either all are restored, or
  * none is. A promise has no timeout, because the others may already be restored. While it binds,
  * the member holds on to its part of the snapshot, and refuses to send new messages, which the
- * restore would undo. It still handles those that arrive, and may reply to them.
+ * restore would undo. It still handles those that arrive, and may send follow-ups.
  *
- * <p>The request, the votes and the abort {@linkplain Peer#sendUnlogged bypass the outbox}, so that
- * no backlog holds them up. They can therefore be lost, so their senders repeat them on each new
- * connection. A crash leaves this behind:
+ * <p>The {@code Prepare}, the votes and the abort {@linkplain Peer#sendUnlogged bypass the outbox},
+ * so that no backlog holds them up. They can therefore be lost, so their senders repeat them on
+ * each new connection. A crash leaves this behind:
  *
  * <ul>
  *   <li><b>The coordinator, before commit 1:</b> nothing, and no member has been asked.
@@ -99,11 +99,11 @@ public final class RestoreProtocol implements Hellos.Restores {
 
     /** This process will coordinate a restore once it knows how the snapshot was decided. */
     record Wanted(
-        String request, SnapshotId snapshot, OptionalInt tag, Duration timeout, long deadline)
+        String requestId, SnapshotId snapshot, OptionalInt tag, Duration timeout, long deadline)
         implements State {}
 
     /** This process is coordinating a restore that the members in {@code ready} have agreed to. */
-    record Coordinating(Attempt attempt, String request, long deadline, Set<String> ready)
+    record Coordinating(Attempt attempt, String requestId, long deadline, Set<String> ready)
         implements State {}
 
     /** This process is ready, and will wait as long as it takes for the coordinator's decision. */
@@ -111,9 +111,9 @@ public final class RestoreProtocol implements Hellos.Restores {
 
     /**
      * The restore has been decided, and the new epoch starts at the end of this step. {@code
-     * request} is empty unless this process is the coordinator.
+     * requestId} is empty unless this process is the coordinator.
      */
-    record Decided(Attempt attempt, String request, long deadline) implements State {}
+    record Decided(Attempt attempt, String requestId, long deadline) implements State {}
   }
 
   private final NodeContext<?, ?> context;
@@ -132,15 +132,18 @@ public final class RestoreProtocol implements Hellos.Restores {
   /** The last attempt that this process has aborted, if any. */
   private @Nullable Attempt aborted;
 
-  /** The successful requests that the listener hasn't been told of yet, each with its deadline. */
+  /**
+   * The request ids of the successes that the listener hasn't been told of yet, each with its
+   * deadline.
+   */
   private final Map<String, Long> successes;
 
   /**
    * Continues the restore that was undecided when the process stopped, if any.
    *
-   * @param successes for each request that has succeeded, the latest time at which to report that.
-   *     It is reported earlier once all processes have been restored. That happens in the next
-   *     epoch, so this map must outlast this object
+   * @param successes for each request id that has succeeded, the latest time at which to report
+   *     that. It is reported earlier once all processes have been restored. That happens in the
+   *     next epoch, so this map must outlast this object
    */
   RestoreProtocol(
       NodeContext<?, ?> context,
@@ -201,14 +204,14 @@ public final class RestoreProtocol implements Hellos.Restores {
         next instanceof State.Idle
             || (next instanceof State.Decided && Objects.equals(attempt(state), attempt(next)));
     return switch (state) {
-      case State.Idle unused -> !(next instanceof State.Decided);
-      case State.Wanted unused -> next instanceof State.Idle || next instanceof State.Prepared;
+      case State.Idle _ -> !(next instanceof State.Decided);
+      case State.Wanted _ -> next instanceof State.Idle || next instanceof State.Prepared;
       case State.Coordinating mine ->
           next instanceof State.Idle
               || (endsAttempt
                   && peers.list().stream().allMatch(peer -> mine.ready().contains(peer.name())));
-      case State.Prepared unused -> endsAttempt;
-      case State.Decided unused -> false;
+      case State.Prepared _ -> endsAttempt;
+      case State.Decided _ -> false;
     };
   }
 
@@ -221,8 +224,8 @@ public final class RestoreProtocol implements Hellos.Restores {
 
   private static @Nullable Attempt attempt(State state) {
     return switch (state) {
-      case State.Idle unused -> null;
-      case State.Wanted unused -> null;
+      case State.Idle _ -> null;
+      case State.Wanted _ -> null;
       case State.Coordinating coordinating -> coordinating.attempt();
       case State.Prepared prepared -> prepared.attempt();
       case State.Decided decided -> decided.attempt();
@@ -259,33 +262,34 @@ public final class RestoreProtocol implements Hellos.Restores {
 
   /** Called once the new epoch is durable, so that the coordinator will report its success. */
   public void succeeded(State.Decided decision) {
-    if (!decision.request().isEmpty()) {
-      successes.put(decision.request(), decision.deadline());
+    if (!decision.requestId().isEmpty()) {
+      successes.put(decision.requestId(), decision.deadline());
     }
   }
 
   /**
-   * Starts to coordinate a restore. Repeating a request that is running or has succeeded starts no
-   * second one. If the snapshot's decision hasn't arrived yet, the restore waits for it.
+   * Starts to coordinate a restore. Repeating the request id of one that is running or has
+   * succeeded starts no second one. If the snapshot's decision hasn't arrived yet, the restore
+   * waits for it.
    *
    * @throws EngineRefusedException if the restore can't start
    */
   public void begin(
-      String request, SnapshotId snapshot, OptionalInt tag, Duration timeout, long now) {
+      String requestId, SnapshotId snapshot, OptionalInt tag, Duration timeout, long now) {
     if (tag.isPresent() && hasOtherTag(snapshot, tag.getAsInt())) {
       throw new EngineRefusedException(Kind.NOT_FOUND, otherSnapshot(snapshot));
     }
     long deadline = now + context.totalTimeout(timeout).toNanos();
-    if (local.hasRestored(request, snapshot)) {
-      successes.put(request, deadline);
+    if (local.hasRestored(requestId, snapshot)) {
+      successes.put(requestId, deadline);
       return;
     }
-    if (successes.containsKey(request)) {
+    if (successes.containsKey(requestId)) {
       throw new EngineRefusedException(
-          Kind.BUSY, "an earlier restore for request %s is in progress".formatted(request));
+          Kind.BUSY, "an earlier restore for request %s is in progress".formatted(requestId));
     }
     if (state instanceof State.Wanted wanted) {
-      if (wanted.request().equals(request) && wanted.snapshot().equals(snapshot)) {
+      if (wanted.requestId().equals(requestId) && wanted.snapshot().equals(snapshot)) {
         return;
       }
       throw new EngineRefusedException(
@@ -294,8 +298,9 @@ public final class RestoreProtocol implements Hellos.Restores {
     Attempt running = attempt(state);
     if (running != null) {
       if (running.snapshot().equals(snapshot)
-          && ((state instanceof State.Coordinating mine && mine.request().equals(request))
-              || (state instanceof State.Decided decided && decided.request().equals(request)))) {
+          && ((state instanceof State.Coordinating mine && mine.requestId().equals(requestId))
+              || (state instanceof State.Decided decided
+                  && decided.requestId().equals(requestId)))) {
         return;
       }
       throw new EngineRefusedException(Kind.BUSY, Status.inProgress(running.snapshot()));
@@ -305,17 +310,17 @@ public final class RestoreProtocol implements Hellos.Restores {
       throw new EngineRefusedException(Kind.BUSY, disagreement);
     }
     if (parts.isUndecided(snapshot)) {
-      become(new State.Wanted(request, snapshot, tag, timeout, deadline));
+      become(new State.Wanted(requestId, snapshot, tag, timeout, deadline));
       return;
     }
     String reason = refusalReason(snapshot, parts.isComplete(snapshot));
     if (reason != null) {
       throw new EngineRefusedException(Kind.NOT_FOUND, reason);
     }
-    coordinate(request, snapshot, deadline, now);
+    coordinate(requestId, snapshot, deadline, now);
   }
 
-  private void coordinate(String request, SnapshotId snapshot, long deadline, long now) {
+  private void coordinate(String requestId, SnapshotId snapshot, long deadline, long now) {
     // Random, because anyone who could guess the id could pretend that the restore was decided.
     String id =
         "%s.%d.%d.%016x"
@@ -325,7 +330,7 @@ public final class RestoreProtocol implements Hellos.Restores {
                 ++attempts,
                 context.config().random().getAsLong());
     Attempt attempt = new Attempt(id, local.epoch() + 1, snapshot, context.name());
-    become(new State.Coordinating(attempt, request, deadline, new TreeSet<>()));
+    become(new State.Coordinating(attempt, requestId, deadline, new TreeSet<>()));
     initiator.abortAll(snapshot, now);
     peers.forEach(peer -> peer.sendUnlogged(prepareOf(attempt)));
     decideIfAllAreReady();
@@ -369,13 +374,13 @@ public final class RestoreProtocol implements Hellos.Restores {
 
   private void decideIfAllAreReady() {
     if (state instanceof State.Coordinating mine && mine.ready().size() == peers.list().size()) {
-      become(new State.Decided(mine.attempt(), mine.request(), mine.deadline()));
+      become(new State.Decided(mine.attempt(), mine.requestId(), mine.deadline()));
     }
   }
 
   private void abort(State.Coordinating mine, String reason) {
     abort(mine.attempt());
-    ended(mine.request(), reason);
+    ended(mine.requestId(), reason);
   }
 
   private void abort(Attempt attempt) {
@@ -403,8 +408,8 @@ public final class RestoreProtocol implements Hellos.Restores {
     return Entry.newBuilder().setRestoreAbort(RestoreAbort.newBuilder().setAttempt(attempt));
   }
 
-  private void ended(String request, @Nullable String failure) {
-    context.afterCommit(() -> context.listener().restoreEnded(request, failure));
+  private void ended(String requestId, @Nullable String failure) {
+    context.afterCommit(() -> context.listener().restoreEnded(requestId, failure));
   }
 
   public long dueAt() {
@@ -412,9 +417,9 @@ public final class RestoreProtocol implements Hellos.Restores {
         switch (state) {
           case State.Wanted wanted -> wanted.deadline();
           case State.Coordinating mine -> mine.deadline();
-          case State.Idle unused -> NEVER;
-          case State.Prepared unused -> NEVER;
-          case State.Decided unused -> NEVER;
+          case State.Idle _ -> NEVER;
+          case State.Prepared _ -> NEVER;
+          case State.Decided _ -> NEVER;
         };
     return successes.isEmpty() ? next : Math.min(next, Collections.min(successes.values()));
   }
@@ -454,22 +459,22 @@ public final class RestoreProtocol implements Hellos.Restores {
     if (!parts.isUndecided(wanted.snapshot())) {
       become(new State.Idle());
       try {
-        begin(wanted.request(), wanted.snapshot(), wanted.tag(), wanted.timeout(), now);
+        begin(wanted.requestId(), wanted.snapshot(), wanted.tag(), wanted.timeout(), now);
       } catch (EngineRefusedException e) {
-        ended(wanted.request(), e.getMessage());
+        ended(wanted.requestId(), e.getMessage());
       }
     } else if (wanted.deadline() <= now) {
       become(new State.Idle());
       ended(
-          wanted.request(),
+          wanted.requestId(),
           "%s has not learned whether snapshot %s is complete"
               .formatted(context.name(), wanted.snapshot()));
     }
   }
 
   /**
-   * Votes on a coordinator's request. A vote in favor is a promise, which is committed before it
-   * leaves.
+   * Votes on a coordinator's {@code Prepare}. A vote in favor is a promise, which is committed
+   * before it leaves.
    */
   public void prepareArrived(Peer peer, RestorePrepare prepare, long now)
       throws MalformedException {
@@ -493,7 +498,7 @@ public final class RestoreProtocol implements Hellos.Restores {
       context.afterCommit(() -> context.listener().restoring(peer.name(), snapshot));
       initiator.abortAll(snapshot, now);
       if (before instanceof State.Wanted wanted) {
-        ended(wanted.request(), Status.inProgress(snapshot));
+        ended(wanted.requestId(), Status.inProgress(snapshot));
       }
     }
     peer.sendUnlogged(voteOn(prepare.getAttempt(), reason == null ? "" : Untrusted.line(reason)));

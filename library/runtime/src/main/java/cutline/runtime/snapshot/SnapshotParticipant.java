@@ -15,8 +15,8 @@ import cutline.core.SnapshotStatus;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.SnapshotLimits;
 import cutline.runtime.application.CommittedEventReporter;
+import cutline.runtime.application.Deliveries;
 import cutline.runtime.application.Transactions;
-import cutline.runtime.application.UndeliveredMessages;
 import cutline.runtime.application.UserCode;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
@@ -77,7 +77,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   private final Cuts cuts;
   private final SnapshotMachine<ArrivedMessage<M>> machine;
   private final PartRecorder<S, M> recorder;
-  private final UndeliveredMessages<M> undelivered;
+  private final Deliveries<M> deliveries;
   private final List<ReportFragment> ownReports = new ArrayList<>();
 
   /** When to give up on each unfinished snapshot that another process initiated, earliest first. */
@@ -121,8 +121,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             userCode,
             local.membership().added(),
             this::usesServices,
-            transactions.undelivered()::forget);
-    this.undelivered = transactions.undelivered();
+            transactions.deliveries()::forget);
+    this.deliveries = transactions.deliveries();
     if (pending != null && !pending.coordinator().equals(context.name())) {
       pin(pending.snapshot());
     }
@@ -146,7 +146,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   public void messageArrived(Peer peer, Entry entry, List<SnapshotId> ids) {
     List<SnapshotId> carried = withoutPast(ids);
     ArrivedMessage<M> arrival =
-        undelivered.decoded(
+        deliveries.decoded(
             new ArrivedMessage<>(
                 peer.name(),
                 entry.getNumber(),
@@ -154,11 +154,11 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
                 entry.getMessage(),
                 null,
                 new ArrayList<>()));
-    int waiting = undelivered.count(peer.name());
+    int waiting = deliveries.count(peer.name());
     carried.forEach(this::declineIfOverloaded);
     events.startReceipt(arrival);
     machine.messageArrived(peer.index(), carried, arrival);
-    if (undelivered.count(peer.name()) == waiting) {
+    if (deliveries.count(peer.name()) == waiting) {
       events.received(arrival);
     }
     for (SnapshotId id : arrival.inFlight().reversed()) {
@@ -231,14 +231,14 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             .formatted(new Channel(context.name(), peer.name()), peer.backlog());
       }
     }
-    return recorder.messageBytes() + undelivered.bytes() > limits.recordedBytes()
+    return recorder.messageBytes() + deliveries.bytes() > limits.recordedBytes()
         ? tooMuchInFlight()
         : null;
   }
 
   /** Returns why a channel from or to a peer accepts no more messages; empty if both do. */
   String stopReason(Peer peer) {
-    String own = undelivered.stopReason(peer.name());
+    String own = deliveries.stopReason(peer.name());
     // The peer's reason comes with its acknowledgements. Once it has acknowledged everything, it
     // sends no more of them, so its last reason may be out of date.
     return own.isEmpty() && peer.backlog() > 0 ? peer.stopReason() : own;
@@ -265,7 +265,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     recorder.begin(id, userCode.encodeState(state), keyed.cut(id, usesServices()));
     saved.recordingChanged(id);
     events.stateRecorded(id, state);
-    undelivered.record(id, recorder::record);
+    deliveries.record(id, recorder::record);
     expectDecision(id);
   }
 
@@ -289,7 +289,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
 
   @Override
   public void deliver(int from, ArrivedMessage<M> arrival) {
-    undelivered.offer(arrival);
+    deliveries.offer(arrival);
   }
 
   @Override
@@ -304,7 +304,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   @Override
   public void complete(SnapshotId id) {
     givesUpAt.remove(id);
-    report(id, recorder.finish(id, undelivered.undecodable()));
+    report(id, recorder.finish(id, deliveries.undecodable()));
     if (events.hasListeners()) {
       recorder
           .decodableContent(id)

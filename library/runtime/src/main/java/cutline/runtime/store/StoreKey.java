@@ -75,7 +75,7 @@ public enum StoreKey {
   DECISIONS("decisions ", OnRestore.DELETE),
   /** This process's part of each snapshot; see {@link PartKey}. */
   PART("part ", OnRestore.DELETE_IF_FAILED),
-  /** The request and the decision for each snapshot that this process has initiated. */
+  /** The request id and the decision for each snapshot that this process has initiated. */
   INITIATION("initiation ", OnRestore.DELETE_IF_FAILED),
   /** The reports for those snapshots, by snapshot, sender and fragment. */
   REPORT("report ", OnRestore.DELETE_IF_FAILED),

@@ -111,7 +111,7 @@ public final class Teller implements Application<Teller.State, Teller.Payment> {
         .formatted(Machines.address("one"), Machines.address("two"), port(node, 0), port(node, 1));
   }
 
-  public static void main(String[] unused) throws Exception {
+  static void main() throws Exception {
     new Teller().run(new Scanner(System.in, StandardCharsets.UTF_8));
   }
 

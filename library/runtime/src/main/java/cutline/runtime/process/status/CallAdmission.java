@@ -83,7 +83,9 @@ public final class CallAdmission {
     };
   }
 
-  /** Returns why a running call can't send a message that isn't a reply; {@code null} if it can. */
+  /**
+   * Returns why a running call can't send a message that isn't a follow-up; {@code null} if it can.
+   */
   public @Nullable EngineRefusedException onSend() {
     return status.state() == Status.State.STALE
         ? refusal(Kind.OUTDATED_STATE, status.reason())

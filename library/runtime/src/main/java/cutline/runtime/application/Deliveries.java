@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>After a restart, the process tries each blocked message again, unless the message has a
  * {@linkplain PoisonRecords poison record}.
  */
-public final class UndeliveredMessages<M> {
+public final class Deliveries<M> {
 
   /**
    * Maximum length of {@link ArrivedMessage#inFlight}. Older snapshots are dropped from the list.
@@ -84,7 +84,7 @@ public final class UndeliveredMessages<M> {
    */
   private long firstUncommitted = Long.MAX_VALUE;
 
-  UndeliveredMessages(
+  Deliveries(
       NodeContext<?, M> context,
       UserCode<?, M> userCode,
       PoisonRecords poison,
@@ -333,7 +333,7 @@ public final class UndeliveredMessages<M> {
 
   private void enqueue(ArrivedMessage<M> arrival) {
     queues
-        .computeIfAbsent(arrival.from(), unused -> new ArrayDeque<>())
+        .computeIfAbsent(arrival.from(), _ -> new ArrayDeque<>())
         .add(new Held<>(++lastPosition, arrival.with(null)));
     save(lastPosition, arrival);
     countIfOwn(arrival, 1);

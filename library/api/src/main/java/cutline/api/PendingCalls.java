@@ -25,18 +25,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's pending requests, which fail when the node stops. Their results are passed on outside
- * the node's thread, so that callbacks can't block it. The threads for results and timeouts belong
- * to the node, because other code in the JVM can keep the common pool busy.
+ * A node's pending calls, which fail when the node stops. Their results are passed on outside the
+ * node's thread, so that callbacks can't block it. The threads for results and timeouts belong to
+ * the node, because other code in the JVM can keep the common pool busy.
  */
-final class Requests<S, M> {
+final class PendingCalls<S, M> {
 
   private static final long OVERDUE_INTERVAL = Duration.ofMillis(250).toNanos();
 
   /** A few threads, so that one slow callback doesn't delay all other results. */
   private static final int RESULT_THREADS = 4;
 
-  /** Decides how a request fails when the node stops. */
+  /** Decides how a call fails when the node stops. */
   private enum Kind {
     /** It changes nothing, so its outcome is never unknown. */
     QUERY,
@@ -44,8 +44,10 @@ final class Requests<S, M> {
     /** It is refused, unless the engine has already called its outcome unknown. */
     CHANGE,
 
-    /** It may be committed and waiting for its reply, so its outcome is unknown. */
-    KEYED
+    /**
+     * A client's request. It may be committed and waiting for its reply, so its outcome is unknown.
+     */
+    REQUEST
   }
 
   private final Engine<S, M> engine;
@@ -67,7 +69,7 @@ final class Requests<S, M> {
 
   private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
-  Requests(Engine<S, M> engine) {
+  PendingCalls(Engine<S, M> engine) {
     this.engine = engine;
     timer.setRemoveOnCancelPolicy(true);
   }
@@ -87,7 +89,7 @@ final class Requests<S, M> {
     long delay = TimeUnit.NANOSECONDS.convert(timeout);
     Future<?> task =
         timer.scheduleWithFixedDelay(action, delay, OVERDUE_INTERVAL, TimeUnit.NANOSECONDS);
-    var unused = future.whenComplete((result, failure) -> task.cancel(false));
+    var _ = future.whenComplete((result, failure) -> task.cancel(false));
   }
 
   /** Runs an action that changes nothing on the node's thread. */
@@ -120,7 +122,7 @@ final class Requests<S, M> {
     CompletableFuture<M> promise =
         start(
             Need.LASTING_STATE,
-            Kind.KEYED,
+            Kind.REQUEST,
             () ->
                 engine
                     .call(
@@ -133,7 +135,7 @@ final class Requests<S, M> {
                     .thenCompose(accepted -> reply));
     Runnable expire = () -> promise.completeExceptionally(Adapters.noReply(key, timeout));
     Future<?> task = timer.schedule(() -> results.execute(expire), delay, TimeUnit.NANOSECONDS);
-    var unused =
+    var _ =
         promise.whenComplete((result, failure) -> {
           task.cancel(false);
           reply.cancel(false); // The caller may have given up.
@@ -141,21 +143,20 @@ final class Requests<S, M> {
     return promise;
   }
 
-  /** Starts a request that changes nothing, and has steps of its own, such as a snapshot. */
+  /** Starts a call that changes nothing, and has steps of its own, such as a snapshot. */
   <T extends @Nullable Object> CompletableFuture<T> query(
-      Need need, Supplier<CompletableFuture<T>> request) {
-    return start(need, Kind.QUERY, request);
+      Need need, Supplier<CompletableFuture<T>> call) {
+    return start(need, Kind.QUERY, call);
   }
 
   /** Like {@link #query}, for a restore. */
-  <T extends @Nullable Object> CompletableFuture<T> command(
-      Supplier<CompletableFuture<T>> request) {
-    return start(Need.CURRENT_STATE, Kind.CHANGE, request);
+  <T extends @Nullable Object> CompletableFuture<T> command(Supplier<CompletableFuture<T>> call) {
+    return start(Need.CURRENT_STATE, Kind.CHANGE, call);
   }
 
-  /** Starts a request, unless it is refused on arrival. */
+  /** Starts a call, unless it is refused on arrival. */
   private <T extends @Nullable Object> CompletableFuture<T> start(
-      Need need, Kind kind, Supplier<CompletableFuture<T>> request) {
+      Need need, Kind kind, Supplier<CompletableFuture<T>> call) {
     if (engine.isEngineThread()) {
       throw new IllegalStateException(
           "an application must not call its own node: use the context instead, and never block");
@@ -165,16 +166,16 @@ final class Requests<S, M> {
       return CompletableFuture.failedFuture(Adapters.forUser(refusal));
     }
 
-    Pending<T> added = new Pending<>(request.get(), kind);
+    Pending<T> added = new Pending<>(call.get(), kind);
     pending.add(added);
-    var unused = added.source.whenCompleteAsync(added::passOn, results);
+    var _ = added.source.whenCompleteAsync(added::passOn, results);
     if (hasEnded.get()) {
       added.end();
     }
     return added.promise;
   }
 
-  /** A request counts until the node is done with it, even if its caller has given up earlier. */
+  /** A call counts until the node is done with it, even if its caller has given up earlier. */
   private final class Pending<T extends @Nullable Object> {
     final CompletableFuture<T> source;
     final CompletableFuture<T> promise = new CompletableFuture<>();
@@ -198,13 +199,13 @@ final class Requests<S, M> {
 
     void end() {
       source.completeExceptionally(
-          kind == Kind.KEYED
+          kind == Kind.REQUEST
               ? new OutcomeUnknownException(stopped().getMessage() + "")
               : stopped());
       Thread closing = Thread.currentThread(); // The callbacks run before close() returns.
       ClassLoader own = closing.getContextClassLoader();
       closing.setContextClassLoader(loader);
-      var unused = source.whenComplete(this::passOn);
+      var _ = source.whenComplete(this::passOn);
       closing.setContextClassLoader(own);
     }
   }
@@ -219,15 +220,15 @@ final class Requests<S, M> {
   }
 
   /**
-   * Refuses the requests that are still pending, so first end those that may have taken effect.
-   * Only the first call has an effect.
+   * Refuses the calls that are still pending, so first end those that may have taken effect. Only
+   * the first call has an effect.
    */
   void end(String reason, boolean isFailure) {
     engine.admission().stop(reason);
     if (hasEnded.getAndSet(true)) {
       return;
     }
-    var unused =
+    var _ =
         ended.completeAsync(
             () -> {
               if (isFailure) {

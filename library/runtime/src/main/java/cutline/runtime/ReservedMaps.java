@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * they are committed, undone, recorded and restored like all other entries. Each name starts with a
  * character that no user's map can have, and each value is a {@link SavedRequest}.
  */
-public final class RequestMaps {
+public final class ReservedMaps {
 
   private static final char RESERVED = 0x7F;
 
@@ -33,7 +33,7 @@ public final class RequestMaps {
   /** With its hash and its times, a message must fit into a keyed value. */
   private static final int MAX_BYTES = 55 * 1024;
 
-  private RequestMaps() {}
+  private ReservedMaps() {}
 
   /** Returns whether the name of a map, or a key that starts with one, is one of these. */
   public static boolean isReserved(String name) {
