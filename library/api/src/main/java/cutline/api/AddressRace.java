@@ -137,6 +137,11 @@ final class AddressRace {
     }
 
     @Override
+    public Duration timeout() {
+      return dialer.timeout();
+    }
+
+    @Override
     public Transport.Receiver connected(Connection connection) {
       synchronized (AddressRace.this) {
         if (isOver) {

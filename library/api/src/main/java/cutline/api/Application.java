@@ -40,7 +40,7 @@ public interface Application<S, M> {
    * Handles a client's {@linkplain Node#request request}, once for each key. Call {@link
    * Context#reply} with that key, now or in a later call. If this method throws an exception, its
    * changes are undone, the client gets the exception, and the key stays unused. An {@link Error}
-   * stops the node, and the next process refuses the key until it is restarted.
+   * stops the node, and later processes {@linkplain Node#blockedRequests refuse the key}.
    *
    * <p>The default throws an {@link UnsupportedOperationException}, which is enough for an
    * application without clients.

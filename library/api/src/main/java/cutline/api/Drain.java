@@ -1,8 +1,12 @@
 package cutline.api;
 
 import cutline.runtime.node.Engine;
+import cutline.runtime.node.NodeAccess;
 import cutline.runtime.node.Watchdog;
+import cutline.runtime.process.status.CallAdmission.Need;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future.State;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -13,6 +17,7 @@ import java.util.function.BooleanSupplier;
 final class Drain {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration ATTEMPTS_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
   private final Engine<?, ?> engine;
@@ -21,6 +26,24 @@ final class Drain {
   Drain(Engine<?, ?> engine, Watchdog watchdog) {
     this.engine = engine;
     this.watchdog = watchdog;
+  }
+
+  /**
+   * Waits until the running attempts have ended, and their answers are committed. Otherwise, the
+   * next process would repeat attempts that have succeeded.
+   */
+  void awaitAttempts() {
+    long start = System.nanoTime();
+    BooleanSupplier isOverdue = () -> System.nanoTime() - start > ATTEMPTS_TIMEOUT.toNanos();
+    CompletableFuture<Boolean> isBusy;
+    do {
+      // Each question may cost a write to the database, so they get rarer.
+      long askAt = System.nanoTime() + (System.nanoTime() - start) / 50;
+      await(() -> System.nanoTime() - askAt >= 0);
+      CompletableFuture<Boolean> asked = engine.call(Need.NOTHING, NodeAccess::hasRunningAttempts);
+      await(() -> asked.isDone() || isOverdue.getAsBoolean());
+      isBusy = asked;
+    } while (isBusy.state() == State.SUCCESS && isBusy.resultNow() && !isOverdue.getAsBoolean());
   }
 
   /** Waits even if this thread is interrupted, because the caller is about to close the store. */

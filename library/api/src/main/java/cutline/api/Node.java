@@ -161,7 +161,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * key. Every repeat gets the first {@linkplain Context#reply reply}, also after a crash or a
    * takeover, for as long as the node {@linkplain NodeBuilder#keepReplies keeps} it. So after a
    * {@link RefusedException} or an {@link OutcomeUnknownException}, repeat the request, at the same
-   * node. Only a {@link #restore} forgets a key early.
+   * node, unless its key is {@linkplain #blockedRequests blocked}. Only a {@link #restore} forgets
+   * a key early.
    *
    * @param key chosen by the client, and unique among all clients of this node: 1 to 200 ASCII
    *     characters without spaces, such as a UUID
@@ -246,10 +247,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /**
    * Returns the ids of the snapshots that this node can {@link #restore}, sorted by initiator and
    * then from oldest to newest. A node keeps the last 16 complete snapshots of each initiator. If
-   * it has keyed state or timers, it keeps the last 16 complete snapshots of all initiators
-   * together, or fewer, even none, if more than 100,000 keys are added and removed again between
-   * two of them. A restore is refused if another node no longer keeps the snapshot. After a
-   * restore, a node may list a snapshot only once it has reconnected to that snapshot's initiator.
+   * it has keyed state, timers, requests or services, it keeps the last 16 complete snapshots of
+   * all initiators together, or fewer, even none, if more than 100,000 keys are added and removed
+   * again between two of them. A restore is refused if another node no longer keeps the snapshot.
+   * After a restore, a node may list a snapshot only once it has reconnected to that snapshot's
+   * initiator.
    */
   public CompletableFuture<List<String>> restorable() {
     return calls.read(access -> access.restorable().stream().map(TaggedId::toString).toList());
@@ -328,6 +330,26 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   }
 
   /**
+   * Returns the keys of the clients' requests that have stopped or hung a process, each with the
+   * reason. The node refuses such a key with {@link Reason#FAILED} until you call {@link
+   * #releaseRequest}, even after a restart or a restore. It remembers at most 10,000 keys.
+   */
+  public CompletableFuture<SortedMap<String, String>> blockedRequests() {
+    return calls.read(NodeAccess::blockedRequests);
+  }
+
+  /**
+   * Lets one of the {@link #blockedRequests} run when its client next repeats it. Deploy a fix
+   * first, or it stops this process, too.
+   *
+   * @return a future that fails with a {@link RefusedException} if no request with this key is
+   *     blocked
+   */
+  public CompletableFuture<@Nullable Void> releaseRequest(String key) {
+    return calls.apply(access -> access.releaseRequest(key));
+  }
+
+  /**
    * Returns whether this node can commit calls, without waiting. It can't once it has stopped,
    * while it {@linkplain NodeBuilder#hangTimeout hangs} or waits for its store, if its store is
    * stale, or until its peers have {@linkplain NodeBuilder#start verified} its store. A restore
@@ -338,7 +360,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * because new nodes wait for each other.
    */
   public boolean isUp() {
-    return engine.admission().ifStopped() == null
+    return !engine.admission().isStopped()
         && !engine.isHalted()
         && !watchdog.isHung()
         && store.waitReason() == null
@@ -360,6 +382,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * hangs}, its call is undone and refused, too. An outcome stays unknown only if the store doesn't
    * answer within five seconds, or a restore can't finish.
    *
+   * <p>The node starts no more attempts to call a {@link Service}. It waits up to 10 seconds for
+   * the running ones, and commits their answers. The next process repeats those that take longer.
+   *
    * <p>Unless the node runs {@linkplain NodeBuilder#inMemory in memory}, the next start resumes
    * from its store.
    */
@@ -370,6 +395,9 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     if (!engine.isEngineThread()) {
       Drain drain = new Drain(engine, watchdog);
       drain.await(() -> !snapshots.isRestoring());
+      if (!services.isEmpty()) {
+        drain.awaitAttempts();
+      }
       drain.await(driver.stop()::isDone);
     }
     end(reason, /* isFailure= */ false, /* freesResources= */ true);

@@ -29,7 +29,7 @@ public final class RefusedException extends RuntimeException {
     PEER_OFFLINE,
     /** Some nodes didn't deliver their part of a snapshot in time. */
     TIMED_OUT,
-    /** There is no such restorable snapshot, blocked message or blocked timer. */
+    /** There is no such restorable snapshot, or no such blocked message, timer or request. */
     NOT_FOUND,
     /**
      * The snapshot, restore or delivery started, but had to be abandoned, or the request has

@@ -12,8 +12,9 @@ import java.time.Duration;
 public interface Service<M> {
 
   /**
-   * Makes one attempt to carry out a request. This method runs on a thread of its own, so it may
-   * block, but must not touch the application. At the service's timeout, the thread is interrupted.
+   * Makes one attempt to carry out a request. This method runs on a virtual thread of its own, so
+   * it may block, but must not touch the application. At the service's timeout, the thread is
+   * interrupted, which also closes a socket that it is waiting for.
    *
    * <p>A timeout, a crash or a restore can repeat an attempt that has succeeded. So pass the id on
    * to the provider, which must carry out each id only once.
@@ -25,7 +26,8 @@ public interface Service<M> {
    * @return the answer, for {@link Application#deliver}. Return one for each final outcome, even
    *     for "declined"
    * @throws Exception if another attempt can help. It follows after a pause, which doubles from at
-   *     most a quarter of a second to at most a minute
+   *     most a quarter of a second to at most a minute. It can be longer while the service answers
+   *     nothing, because all its requests then share one retry a second
    */
   M call(String id, M request, Duration age) throws Exception;
 }

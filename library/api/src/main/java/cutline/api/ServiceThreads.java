@@ -13,10 +13,12 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs each attempt to call one {@link Service} on a thread of its own.
+ * Runs each attempt to call one {@link Service} on a virtual thread of its own. There, an interrupt
+ * also ends a read from a socket.
  *
  * <p>An attempt that has timed out no longer counts towards the service's limit, so that it holds
- * up no other. But its thread may ignore the interrupt, so such threads have limits of their own.
+ * up no other. But its thread may still ignore the interrupt, so such threads have limits of their
+ * own.
  */
 final class ServiceThreads<M> implements EngineService.Runner<M> {
 
@@ -36,7 +38,7 @@ final class ServiceThreads<M> implements EngineService.Runner<M> {
   ServiceThreads(String name, int limit, Service<M> service) {
     this.service = service;
     this.limit = limit;
-    factory = Thread.ofPlatform().name("service " + name + " ", 1).daemon().factory();
+    factory = Thread.ofVirtual().name("service " + name + " ", 1).factory();
   }
 
   @Override
@@ -44,7 +46,7 @@ final class ServiceThreads<M> implements EngineService.Runner<M> {
       String id, M request, Duration age, EngineService.Outcome<M> outcome) {
     FutureTask<Boolean> attempt = new FutureTask<>(() -> call(id, request, age, outcome), true);
     if (threads == null) {
-      threads = Executors.newCachedThreadPool(factory);
+      threads = Executors.newThreadPerTaskExecutor(factory);
     }
     threads.execute(attempt);
     return () -> attempt.cancel(true);

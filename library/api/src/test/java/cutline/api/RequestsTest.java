@@ -9,6 +9,10 @@ import static org.awaitility.Awaitility.await;
 import cutline.api.RefusedException.Reason;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -162,6 +167,7 @@ class RequestsTest {
   }
 
   @Test
+  @Tag("long") // The node waits ten seconds for the attempt.
   void aTimeoutOrAStopLeavesTheOutcomeUnknownAndTheNextProcessFinishes() throws IOException {
     var node = start(TIMEOUT, (_, key, _) -> release.join() ? key : "");
     assertUnknown(node.request("k", "", Duration.ofMillis(10)));
@@ -175,14 +181,53 @@ class RequestsTest {
   }
 
   @Test
-  void aRequestThatStopsAProcessIsRefusedByTheNext() throws IOException {
+  void aRequestThatStopsAProcessIsRefusedUntilItIsReleased() throws IOException {
     poison.add("bad");
     assertUnknown(start().request("k", "bad", TIMEOUT));
     var next = start();
     assertRefused(next.request("k", "bad", TIMEOUT), Reason.FAILED, "StackOverflowError");
     assertThat(next.request("other", "", TIMEOUT).join()).isEqualTo("from bank");
     poison.clear();
-    assertThat(start().request("k", "bad", TIMEOUT).join()).isEqualTo("from bank");
+    var fixed = start();
+    assertThat(fixed.blockedRequests().join()).containsOnlyKeys("k");
+    assertRefused(fixed.releaseRequest("other"), Reason.NOT_FOUND, "isn't blocked");
+    fixed.releaseRequest("k").join();
+    assertThat(fixed.request("k", "bad", TIMEOUT).join()).isEqualTo("from bank");
+  }
+
+  @Test
+  void closeCommitsTheAnswerOfARunningAttempt() throws Exception {
+    CountDownLatch running = new CountDownLatch(1);
+    var node =
+        start(
+            TIMEOUT,
+            (_, key, _) -> {
+              running.countDown();
+              return release.get() ? key : "";
+            });
+    var reply = node.request("k", "", TIMEOUT);
+    running.await();
+    Thread closing = Thread.ofPlatform().start(node::close);
+    await().until(() -> !node.isUp());
+    release.complete(true);
+    closing.join();
+    assertThat(reply.join()).isEqualTo("from bank");
+  }
+
+  @Test
+  void aTimeoutEndsAnAttemptThatReadsFromASocket() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      Service<String> service =
+          (_, key, _) -> {
+            try (Socket socket = new Socket(silent.getInetAddress(), silent.getLocalPort())) {
+              return "" + socket.getInputStream().read();
+            } catch (SocketException e) {
+              return key;
+            }
+          };
+      var node = start(Duration.ofMillis(100), service);
+      assertThat(node.request("k", "", TIMEOUT).join()).isEqualTo("from bank");
+    }
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class DialedConnection extends QuicConnection {
 
-  private final ConnectionLimits limits;
+  private final Duration timeout;
   private final Rejections rejections;
   private Transport.@Nullable Dialer dialer;
   private @Nullable Future<?> deadline;
@@ -36,13 +37,12 @@ final class DialedConnection extends QuicConnection {
       boolean proves,
       ChannelHandler first) {
     super(channel, remote, limits, rejections, () -> {}, proves, first);
-    this.limits = limits;
+    this.timeout = limits.greetingTimeout(dialer);
     this.rejections = rejections;
     this.dialer = dialer;
   }
 
   void begin() {
-
     Future<QuicStreamChannel> stream =
         channel.createStream(QuicStreamType.BIDIRECTIONAL, controlStream());
     if (!stream.isSuccess()) {
@@ -51,11 +51,9 @@ final class DialedConnection extends QuicConnection {
       return;
     }
     control(stream.getNow());
-    String why = "no answer within " + limits.silence().toMillis() + " ms";
+    String why = "no answer within " + timeout.toMillis() + " ms";
     deadline =
-        channel
-            .eventLoop()
-            .schedule(() -> tooSilent(why), limits.silence().toNanos(), TimeUnit.NANOSECONDS);
+        channel.eventLoop().schedule(() -> tooSilent(why), timeout.toNanos(), TimeUnit.NANOSECONDS);
     sendControl(new Control.Open());
     startHeartbeat(() -> true);
   }

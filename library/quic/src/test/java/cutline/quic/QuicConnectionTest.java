@@ -40,7 +40,7 @@ class QuicConnectionTest {
       new ConnectionLimits(Duration.ofSeconds(2), End.TIMEOUT, 3, 5, 1 << 20);
 
   private static final ConnectionLimits HASTY =
-      new ConnectionLimits(Duration.ofSeconds(2), Duration.ofSeconds(1), 3, 5, 1 << 20);
+      new ConnectionLimits(Duration.ofSeconds(2), Duration.ofMillis(200), 3, 5, 1 << 20);
 
   private final List<End> accepted = new CopyOnWriteArrayList<>();
   private final QuicNetwork network = new QuicNetwork(1, LIMITS, null);
@@ -127,7 +127,7 @@ class QuicConnectionTest {
       other.dial(hasty.address(), dial);
       End end = dial.end();
       await()
-          .pollDelay(HASTY.silence().multipliedBy(2))
+          .pollDelay(HASTY.silence().multipliedBy(15))
           .atMost(End.TIMEOUT)
           .until(() -> end.closedCalls() == 0);
       end.connection().resumeReading();

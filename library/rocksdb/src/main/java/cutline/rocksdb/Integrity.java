@@ -31,7 +31,8 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>It opens a store with wrong contents if a log is an older one, or comes from another store.
- *       {@link Manifest} and {@link WriteAheadLogs} detect this ({@code RandomDamageTest}).
+ *       {@link Manifest} and {@link WriteAheadLogs} detect this together ({@code
+ *       RandomDamageTest}).
  *   <li>It refuses a store whose last commit was interrupted by a power cut. The tolerant mode
  *       still refuses some of these stores, and drops the end of a truncated log without a warning.
  *       {@link WriteAheadLog} tells an interrupted commit from damage ({@code PowerLossTest}).

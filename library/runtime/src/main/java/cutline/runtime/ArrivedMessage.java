@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.store.StoreKey;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,21 +43,12 @@ public record ArrivedMessage<M>(
    */
   @Override
   public String poisonKey() {
-    return StoreKey.POISON_MESSAGE.key(key(entry));
+    return poisonKey(/* isDecoded= */ message != null);
   }
 
-  /**
-   * Returns the key for a snapshot's copy of the poison record. A restore gives messages new
-   * numbers, so this key names the sender and the content instead.
-   */
-  public String copyKey(SnapshotId snapshot) {
-    CRC32C checksum = new CRC32C();
-    checksum.update(bytes.asReadOnlyByteBuffer());
-    return StoreKey.POISON_COPY.key(snapshot + " " + key(checksum.getValue()));
-  }
-
-  private String key(long number) {
-    return (message == null ? "undecoded " : "") + number + " " + from;
+  /** Returns the key of the handler's poison record, or of the decoder's. */
+  public String poisonKey(boolean isDecoded) {
+    return StoreKey.POISON_MESSAGE.key((isDecoded ? "" : "undecoded ") + entry + " " + from);
   }
 
   @Override

@@ -4,14 +4,24 @@ import cutline.runtime.network.Transport;
 import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Decides which incoming connections a server accepts, within its {@link ConnectionLimits}. */
+/**
+ * Decides which incoming connections a server accepts, within its {@link ConnectionLimits}.
+ *
+ * <p>Until a connection has delivered its first frame, it may be a stranger's. But a peer on a busy
+ * machine looks just as silent, and dropping it would only make it start over. So a connection that
+ * is late stays for up to a minute, as long as no new one needs its place.
+ */
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class Admission {
+
+  /** How many times its {@link ConnectionLimits#silence} a connection may take if there is room. */
+  private static final int MAX_SILENCES = 12;
 
   /** Gets each connection after its handshake. */
   public final Transport.Acceptor acceptor;
@@ -24,7 +34,11 @@ public final class Admission {
 
   final ChannelGroup connections;
   final LongAdder asked = new LongAdder();
-  private final AtomicInteger unproven = new AtomicInteger();
+
+  /** The connections without a frame, oldest first. To use the set, synchronize on it. */
+  private final SequencedSet<Probation> unproven = new LinkedHashSet<>();
+
+  private record Probation(Channel channel, String remote, long since) {}
 
   /** Admitted connections are added to {@code connections}. */
   public Admission(
@@ -44,7 +58,7 @@ public final class Admission {
     // Connections that arrive together may exceed the limit by one or two, which is harmless.
     if (connections.size() >= limits.connections()) {
       rejections.count(remote, Rejection.FULL, limits.connections() + " connections are open");
-    } else if (unproven.get() >= limits.unproven()) {
+    } else if (!makeRoom()) {
       String why = limits.unproven() + " connections have not delivered a frame yet";
       rejections.count(remote, Rejection.CROWDED, why);
     } else {
@@ -54,32 +68,49 @@ public final class Admission {
     return false;
   }
 
+  /** Returns whether there is room for an unproven connection, if need be in a late one's place. */
+  private boolean makeRoom() {
+    Probation oldest;
+    synchronized (unproven) {
+      if (unproven.size() < limits.unproven()) {
+        return true;
+      } else if (System.nanoTime() - unproven.getFirst().since() < limits.silence().toNanos()) {
+        return false;
+      }
+      oldest = unproven.removeFirst();
+    }
+    drop(oldest, limits.silence());
+    return true;
+  }
+
+  private void drop(Probation late, Duration limit) {
+    rejections.count(
+        late.remote(), Rejection.SILENCE, "no frame within " + limit.toMillis() + " ms");
+    late.channel().close();
+  }
+
   /**
    * Closes the connection unless its first frame arrives in time. Run the returned action when the
    * frame has arrived, or when it is no longer expected.
    */
   public Runnable probation(Channel channel, String remote) {
-    unproven.incrementAndGet();
-    String why = "no frame within " + limits.silence().toMillis() + " ms";
+    Probation probation = new Probation(channel, remote, System.nanoTime());
+    synchronized (unproven) {
+      unproven.add(probation);
+    }
+    Duration limit = limits.silence().multipliedBy(MAX_SILENCES);
     Future<?> deadline =
         channel
             .eventLoop()
-            .schedule(
-                () -> {
-                  rejections.count(remote, Rejection.SILENCE, why);
-                  channel.close();
-                },
-                limits.silence().toNanos(),
-                TimeUnit.NANOSECONDS);
-    AtomicBoolean over = new AtomicBoolean();
+            .schedule(() -> drop(probation, limit), limit.toNanos(), TimeUnit.NANOSECONDS);
     Runnable end =
         () -> {
-          if (over.compareAndSet(false, true)) {
-            deadline.cancel(false);
-            unproven.decrementAndGet();
+          deadline.cancel(false);
+          synchronized (unproven) {
+            unproven.remove(probation);
           }
         };
-    channel.closeFuture().addListener(done -> end.run());
+    channel.closeFuture().addListener(_ -> end.run());
     return end;
   }
 }

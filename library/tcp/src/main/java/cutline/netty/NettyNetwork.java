@@ -165,8 +165,12 @@ public abstract class NettyNetwork implements Network {
 
   @Override
   public final void dial(InetSocketAddress address, Transport.Dialer dialer) {
-    // Name resolution can be slow, so it gets its own thread.
-    Thread.ofPlatform().daemon().name("cutline-dial").start(() -> resolve(address, dialer));
+    String host = address.getHostString();
+    if (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
+      resolve(address, dialer);
+    } else { // Looking up a name can be slow, so it gets its own thread.
+      Thread.ofPlatform().daemon().name("cutline-dial").start(() -> resolve(address, dialer));
+    }
   }
 
   private void resolve(InetSocketAddress address, Transport.Dialer dialer) {

@@ -11,6 +11,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -42,13 +43,14 @@ final class DialHandshake extends Handshake {
       channel.close();
       return;
     }
-    String why = "no answer to the greeting within " + limits.silence().toMillis() + " ms";
+    Duration timeout = limits.greetingTimeout(dialer);
+    String why = "no answer to the greeting within " + timeout.toMillis() + " ms";
     deadline =
         context
             .executor()
             .schedule(
                 () -> reject(context, Rejection.SILENCE, why),
-                limits.silence().toNanos(),
+                timeout.toNanos(),
                 TimeUnit.NANOSECONDS);
     greet(context);
   }

@@ -23,17 +23,17 @@ class LimitsTest {
 
   @Test
   void silenceEndsAConnection() throws IOException {
-    try (EchoServer echo = new EchoServer(limits(Duration.ofMillis(300), 10, 10));
+    try (EchoServer echo = new EchoServer(limits(Duration.ofMillis(100), 10, 10));
         RawPeer peer = new RawPeer(echo.address())) {
       peer.awaitClosed();
-      echo.assertRejected(Rejection.SILENCE, "no frame within 300 ms");
+      echo.assertRejected(Rejection.SILENCE, "no frame within 1200 ms");
       echo.assertGoodConnectionWorks();
     }
   }
 
   @Test
   void aGreetingAloneIsStillSilence() throws IOException {
-    try (EchoServer echo = new EchoServer(limits(Duration.ofMillis(300), 10, 10));
+    try (EchoServer echo = new EchoServer(limits(Duration.ofMillis(100), 10, 10));
         RawPeer peer = RawPeer.greeted(echo.address())) {
       peer.write((byte) 100, (byte) 'x');
       peer.awaitClosed();
@@ -41,6 +41,23 @@ class LimitsTest {
       echo.assertGoodConnectionWorks();
       echo.other().awaitClosed();
       assertThat(echo.other().received()).isZero();
+    }
+  }
+
+  @Test
+  void aLateConnectionStaysUntilAnotherNeedsItsPlace() throws IOException {
+    Duration silence = Duration.ofSeconds(3);
+    try (EchoServer echo = new EchoServer(limits(silence, 2, 10));
+        RawPeer trickler = RawPeer.greeted(echo.address());
+        RawPeer slow = RawPeer.greeted(echo.address())) {
+      await().pollDelay(silence).until(() -> true);
+      trickler.write((byte) 100, (byte) 'x');
+      try (RawPeer _ = RawPeer.greeted(echo.address())) {
+        trickler.awaitClosed();
+      }
+      echo.assertRejected(Rejection.SILENCE, "no frame within 3000 ms");
+      slow.write((byte) 1, (byte) 'x');
+      assertThat(slow.read(2)).hasSize(2);
     }
   }
 

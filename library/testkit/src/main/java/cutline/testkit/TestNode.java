@@ -197,7 +197,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
   }
 
   /**
-   * Like {@link #run}, but after a delay. This is how a fake answers a request that an {@link
+   * Like {@link #run}, but after a delay. This is how a fake answers what an {@link
    * Context#afterCommit} action has just made. The answer belongs to the process that is running
    * now, so it is lost if the node crashes first, or refuses it during a restore. With a seed, some
    * answers are so late that they outlast your timers.

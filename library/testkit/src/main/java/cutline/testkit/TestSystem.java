@@ -242,9 +242,9 @@ public final class TestSystem<S, M> {
   }
 
   /**
-   * Runs an action after a delay, outside any node, so that it outlives crashes. It may make
-   * requests, as a webhook would. If one fails because its node is down or busy, the action ends
-   * there, and the {@link #steps} say so. Any other exception fails the test.
+   * Runs an action after a delay, outside any node, so that it outlives crashes. It may make calls,
+   * as a webhook would. If one fails because its node is down or busy, the action ends there, and
+   * the {@link #steps} say so. Any other exception fails the test.
    *
    * @throws IllegalArgumentException if the delay is negative, or ends after the year 2261
    */
@@ -254,7 +254,7 @@ public final class TestSystem<S, M> {
         () -> {
           world.countCall();
           try {
-            world.attempt("a later request", action);
+            world.attempt("a later call", action);
           } catch (Exception | AssertionError e) {
             throw world.fail("a later action throws " + e, e);
           }

@@ -34,17 +34,8 @@ public final class ApplicationInvoker<S, M> {
   private final KeyedState keyed;
   private final CallGuard guard;
 
-  /** The encoded state that {@link #save} last wrote; {@code null} before its first call. */
+  /** The encoded state in the store; {@code null} if there is none yet. */
   private byte @Nullable [] saved;
-
-  /** The size of the state in the store, which may be from an earlier process. */
-  private int savedSize;
-
-  /**
-   * Whether a message or timer with a {@linkplain PoisonRecords poison record} has run in this
-   * step.
-   */
-  private boolean hasRunSuspect;
 
   // The fields below are needed to undo the current call.
   /** The state before the current call. Used only if the codec skips the round-trip check. */
@@ -111,9 +102,10 @@ public final class ApplicationInvoker<S, M> {
   private @Nullable Exception transact(@Nullable Trigger trigger, UserCode.Action action) {
     boolean isSuspect = trigger != null && poison.hasRecord(trigger);
     if (isSuspect) {
-      hasRunSuspect = true;
-      userCode.encodeState(
-          userCode.capture()); // If this fails, the step's earlier work is to blame.
+      // With a later transaction in its commit, the suspect would share the blame again.
+      context.step().requireCommit();
+      // If this fails, the step's earlier work is to blame.
+      userCode.encodeState(userCode.capture());
     }
     mark(trigger);
     Thread outer = guard.admit(Thread.currentThread());
@@ -143,14 +135,6 @@ public final class ApplicationInvoker<S, M> {
   }
 
   /**
-   * Returns whether the step must commit before it runs another message or timer. That is so after
-   * a suspect, which would otherwise share the blame again.
-   */
-  public boolean mustCommit() {
-    return hasRunSuspect;
-  }
-
-  /**
    * Accepts the current call's changes. Throws an exception if the codec can't read them back,
    * because a process that committed such a state could never start again.
    */
@@ -162,7 +146,9 @@ public final class ApplicationInvoker<S, M> {
     }
     codec.checkState(captured);
     byte[] current =
-        codec.skipsRoundTripCheck() && !hasRunSuspect ? encoded : codec.encodeState(captured);
+        codec.skipsRoundTripCheck() && !context.step().mustCommit()
+            ? encoded
+            : codec.encodeState(captured);
     sender.keep();
     encoded = current;
   }
@@ -179,11 +165,6 @@ public final class ApplicationInvoker<S, M> {
       throw e instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(e);
     }
     mark(null);
-  }
-
-  void endStep() {
-    hasRunSuspect = false;
-    sender.endStep();
   }
 
   /** Returns what the application may use during a transaction. */
@@ -218,9 +199,8 @@ public final class ApplicationInvoker<S, M> {
     byte[] current = userCode.encodeState(userCode.capture());
     boolean isChanged = !Arrays.equals(current, saved);
     if (isChanged) {
-      store.putChunks(StoreKey.STATE.key(), current, savedSize);
+      store.putChunks(StoreKey.STATE.key(), current, saved == null ? 0 : saved.length);
       saved = current;
-      savedSize = current.length;
     }
     return keyed.save() || isChanged;
   }
@@ -229,7 +209,7 @@ public final class ApplicationInvoker<S, M> {
     byte[] stored = store.getChunks(StoreKey.STATE.key());
     try {
       if (stored != null) {
-        savedSize = stored.length;
+        saved = stored.clone(); // The codec may keep or change its argument.
         userCode.run(null, () -> application.restore(codec.decodeState(stored)));
       }
     } catch (Exception e) {

@@ -12,11 +12,12 @@ import java.util.NavigableSet;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
- * Decides when one service's unanswered requests are attempted. Each is new, running, or pausing
- * after a failure. All of this is only in memory: after a start or a restore, every request is new.
+ * Decides when one service's unanswered requests are attempted. Each is new, running, pausing after
+ * a failure, or ready for a retry that the {@link RetryBudget} must allow. All of this is only in
+ * memory: after a start or a restore, every request is new.
  */
 final class AttemptQueue {
 
@@ -40,8 +41,12 @@ final class AttemptQueue {
     }
   }
 
+  private static final Comparator<Outstanding> BY_TIME =
+      Comparator.comparingLong((Outstanding each) -> each.dueAt).thenComparing(each -> each.id);
+
   private final int limit;
   private final long timeout;
+  private final RetryBudget budget;
 
   /** By id, and oldest first. */
   private final SequencedMap<String, Outstanding> all = new LinkedHashMap<>();
@@ -51,16 +56,19 @@ final class AttemptQueue {
   /** In the order of their starts, and so of their timeouts. */
   private final SequencedSet<Outstanding> running = new LinkedHashSet<>();
 
-  private final NavigableSet<Outstanding> pausing =
+  private final NavigableSet<Outstanding> pausing = new TreeSet<>(BY_TIME);
+
+  /** Fewest failures first, so that requests that always fail hold up no others. */
+  private final NavigableSet<Outstanding> ready =
       new TreeSet<>(
-          Comparator.comparingLong((Outstanding each) -> each.dueAt)
-              .thenComparing(each -> each.id));
+          Comparator.comparingInt((Outstanding each) -> each.failures).thenComparing(BY_TIME));
 
   private boolean wasRetry;
 
   AttemptQueue(EngineService<?> service) {
     limit = service.limit();
     timeout = service.timeout().toNanos();
+    budget = new RetryBudget(limit);
   }
 
   void add(String id, long madeAt) {
@@ -78,16 +86,23 @@ final class AttemptQueue {
     return request.equals(all.get(request.id));
   }
 
+  Stream<Outstanding> unanswered() {
+    return all.values().stream();
+  }
+
   /**
-   * Returns the request to attempt now, which then counts as running; {@code null} if none is due.
-   * New requests and retries take turns, so that neither kind can hold up the other.
+   * Returns the request to attempt, which then counts as running. Call this once {@link #nextStart}
+   * has come. New requests and retries alternate, so that neither kind can hold up the other.
    */
-  @Nullable Outstanding start(long now) {
-    if (nextStart() > now) {
-      return null;
+  Outstanding start(long now) {
+    while (!pausing.isEmpty() && pausing.first().dueAt <= now) {
+      ready.add(pausing.removeFirst());
     }
     wasRetry = fresh.isEmpty() || (!wasRetry && nextRetry() <= now);
-    Outstanding request = wasRetry ? pausing.removeFirst() : fresh.removeFirst();
+    Outstanding request = wasRetry ? ready.removeFirst() : fresh.removeFirst();
+    if (wasRetry) {
+      budget.retryStarted(now);
+    }
     request.dueAt = now + timeout;
     running.add(request);
     return request;
@@ -101,7 +116,8 @@ final class AttemptQueue {
   }
 
   private long nextRetry() {
-    return pausing.isEmpty() ? NEVER : pausing.first().dueAt;
+    long afterPause = pausing.isEmpty() ? NEVER : pausing.first().dueAt;
+    return Math.max(ready.isEmpty() ? afterPause : AT_ONCE, budget.nextRetry());
   }
 
   long nextTimeout() {
@@ -123,18 +139,27 @@ final class AttemptQueue {
     if (request.failures != earlierFailures || !running.remove(request)) {
       return false;
     }
+    if (request.failures > 0) {
+      budget.retryEnded(/* hasSucceeded= */ false);
+    }
     long pause = Math.min(MAX_PAUSE, FIRST_PAUSE << Math.min(request.failures++, 16));
     request.dueAt = now + pause - RequestCodec.number(request.id) % (pause / 2);
     pausing.add(request);
     return true;
   }
 
-  /** Any attempt may answer, even one that has timed out, so the request may be pausing. */
+  /** Any attempt may answer, even one that has timed out, so the request needn't be running. */
   void answered(Outstanding request) {
     all.remove(request.id);
     pausing.remove(request);
+    ready.remove(request);
     if (running.remove(request) && request.failures > 0) {
       request.interrupt.run(); // The answer may be an earlier attempt's.
+      budget.retryEnded(/* hasSucceeded= */ true);
+    }
+    if (budget.answered(/* hadFailed= */ request.failures > 0)) {
+      ready.addAll(pausing); // The outage is over, so nothing needs to wait any longer.
+      pausing.clear();
     }
   }
 

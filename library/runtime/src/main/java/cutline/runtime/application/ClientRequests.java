@@ -13,13 +13,13 @@ import cutline.runtime.keyed.KeyedMaps;
 import cutline.runtime.keyed.RequestEntries;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.wire.SavedRequest;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Gives each client's key one reply. Requests and replies are in the {@link ReservedMaps}, so they
@@ -33,7 +33,17 @@ public final class ClientRequests<M> {
   /** The most heap that requests and replies may take before new keys are refused. */
   private static final long MAX_HEAP = Runtime.getRuntime().maxMemory() / 4;
 
-  private record Unanswered<M>(long madeAt, List<CompletableFuture<M>> callers) {}
+  /** A caller that gives up removes itself, on its own thread, so that it takes no more heap. */
+  private record Unanswered<M>(long madeAt, List<CompletableFuture<M>> callers) {
+    Unanswered(long madeAt) {
+      this(madeAt, new CopyOnWriteArrayList<>());
+    }
+
+    void add(CompletableFuture<M> caller) {
+      callers.add(caller);
+      var _ = caller.whenComplete((_, _) -> callers.remove(caller));
+    }
+  }
 
   private final NodeContext<?, M> context;
   private final UserCode<?, M> userCode;
@@ -59,7 +69,7 @@ public final class ClientRequests<M> {
   void load() {
     stored
         .times(ReservedMaps.CLIENTS)
-        .forEach((key, madeAt) -> unanswered.put(key, new Unanswered<>(madeAt, new ArrayList<>())));
+        .forEach((key, madeAt) -> unanswered.put(key, new Unanswered<>(madeAt)));
   }
 
   /** Arranges that the caller gets the key's reply, and returns whether the key is new. */
@@ -86,11 +96,8 @@ public final class ClientRequests<M> {
     } else {
       requireRoomForCaller(key);
     }
-    context.afterCommit(() ->
-        unanswered
-            .computeIfAbsent(key, _ -> new Unanswered<>(now, new ArrayList<>(1)))
-            .callers()
-            .add(caller));
+    context.afterCommit(
+        () -> unanswered.computeIfAbsent(key, _ -> new Unanswered<>(now)).add(caller));
     return first == null;
   }
 
@@ -111,14 +118,11 @@ public final class ClientRequests<M> {
 
   private void requireRoomForCaller(String key) {
     Unanswered<M> waiting = unanswered.get(key);
-    if (waiting != null) {
-      waiting.callers().removeIf(CompletableFuture::isDone); // Their timeouts have expired.
-      if (waiting.callers().size() >= MAX_CALLERS_PER_KEY) {
-        throw new EngineRefusedException(
-            Kind.BUSY,
-            "%d callers already wait for the reply to '%s' (the maximum): try again later"
-                .formatted(waiting.callers().size(), key));
-      }
+    if (waiting != null && waiting.callers().size() >= MAX_CALLERS_PER_KEY) {
+      throw new EngineRefusedException(
+          Kind.BUSY,
+          "%d callers already wait for the reply to '%s' (the maximum): try again later"
+              .formatted(MAX_CALLERS_PER_KEY, key));
     }
   }
 

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +60,11 @@ public final class Deliveries<M> {
   private final ApplicationInvoker<?, M> invoker;
   private final CommittedEventReporter<?, M> events;
 
-  /** The messages found in the store, until {@link #replay} has tried to deliver them. */
-  private final List<ArrivedMessage<M>> loaded = new ArrayList<>();
+  /**
+   * Whether the messages are still in the chunks that a restore has written. Otherwise, each has a
+   * key of its own, so that delivering it rewrites no other.
+   */
+  private boolean isInChunks;
 
   /** The undelivered messages, by sender and oldest first. No queue is empty. */
   private final SequencedMap<String, Deque<Held<M>>> queues = new LinkedHashMap<>();
@@ -70,7 +74,6 @@ public final class Deliveries<M> {
 
   private final UserCode<?, M> userCode;
   private final PoisonRecords poison;
-  private final Pause pause;
 
   private final OwnChannel own;
   private long lastPosition;
@@ -90,8 +93,7 @@ public final class Deliveries<M> {
       PoisonRecords poison,
       ApplicationInvoker<?, M> invoker,
       OwnChannel own,
-      CommittedEventReporter<?, M> events,
-      Pause pause)
+      CommittedEventReporter<?, M> events)
       throws Store.StoreException {
     this.invoker = invoker;
     this.own = own;
@@ -100,7 +102,6 @@ public final class Deliveries<M> {
     this.store = context.store();
     this.userCode = userCode;
     this.poison = poison;
-    this.pause = pause;
     load();
   }
 
@@ -126,7 +127,6 @@ public final class Deliveries<M> {
     String reason = poison.reason(arrival);
     if (reason != null) {
       blocked.put(arrival.from(), reason);
-      poison.keepThroughRestores(arrival);
       context.warn(
           new Warning(
               Warning.Kind.BLOCKED,
@@ -144,7 +144,6 @@ public final class Deliveries<M> {
   private void block(ArrivedMessage<M> arrival, Exception failure) {
     String from = arrival.from();
     blocked.put(from, text(failure));
-    poison.keepThroughRestores(arrival);
     String sentence =
         "the channel from %s to %s is blocked by a message that can't be delivered"
             .formatted(from, context.name());
@@ -211,10 +210,7 @@ public final class Deliveries<M> {
 
   /** Returns the encoded size of all undelivered messages. */
   public long bytes() {
-    return queues.values().stream()
-        .flatMap(Deque::stream)
-        .mapToLong(held -> held.arrival().bytes().size())
-        .sum();
+    return all().mapToLong(arrival -> arrival.bytes().size()).sum();
   }
 
   public boolean isBlocked(String peer) {
@@ -257,86 +253,85 @@ public final class Deliveries<M> {
     store.put(key(position), SavedInFlight.newBuilder().addMessages(saved).build());
   }
 
+  /** Reads the stored messages, one key at a time. */
   private void load() throws Store.StoreException {
     store.scan(
         StoreKey.REPLAY.key(),
         SavedInFlight.parser(),
         (key, all) -> {
+          isInChunks |= key.length() != key(0).length();
           for (SavedMessage saved : all.getMessagesList()) {
-            List<SnapshotId> inFlight = new ArrayList<>();
-            for (cutline.runtime.wire.SnapshotId id : saved.getInFlightList()) {
-              inFlight.add(SnapshotIds.decode(id));
-            }
+            lastPosition =
+                isInChunks ? lastPosition + 1 : Long.parseLong(StoreKey.REPLAY.rest(key).strip());
+            hold(arrival(saved));
             if (saved.getFrom().equals(context.name())) {
               lastOwnNumber = Math.max(lastOwnNumber, saved.getEntry());
             }
-            loaded.add(
-                new ArrivedMessage<>(
-                    saved.getFrom(),
-                    saved.getEntry(),
-                    List.of(),
-                    saved.getMessage(),
-                    null,
-                    inFlight));
           }
         });
-    numberRestored();
+    queues.values().forEach(this::numberRestored);
+  }
+
+  private ArrivedMessage<M> arrival(SavedMessage saved) throws MalformedException {
+    List<SnapshotId> inFlight = new ArrayList<>();
+    for (cutline.runtime.wire.SnapshotId id : saved.getInFlightList()) {
+      inFlight.add(SnapshotIds.decode(id));
+    }
+    return new ArrivedMessage<>(
+        saved.getFrom(), saved.getEntry(), List.of(), saved.getMessage(), null, inFlight);
   }
 
   /** Gives the messages from an earlier epoch their numbers; see {@link ArrivedMessage#entry}. */
-  private void numberRestored() {
-    Map<String, Long> numbers = new TreeMap<>();
-    for (int i = loaded.size() - 1; i >= 0; i--) {
-      ArrivedMessage<M> each = loaded.get(i);
-      if (each.entry() == 0) {
-        long number = numbers.merge(each.from(), -1L, Long::sum);
-        loaded.set(
-            i,
-            new ArrivedMessage<>(
-                each.from(), number, List.of(), each.bytes(), null, each.inFlight()));
-      }
+  private void numberRestored(Deque<Held<M>> queue) {
+    long number = 0;
+    for (int left = queue.size(); left > 0; left--) {
+      Held<M> held = queue.removeLast();
+      ArrivedMessage<M> each = held.arrival();
+      queue.addFirst(
+          each.entry() != 0
+              ? held
+              : new Held<>(
+                  held.position(),
+                  new ArrivedMessage<>(
+                      each.from(), --number, List.of(), each.bytes(), null, each.inFlight())));
     }
   }
 
   /**
-   * Tries again to deliver all messages, after a start or a restore.
+   * Continues with the stored messages, in the first step after a start or a restore.
    *
-   * <p>A user's handler may have effects outside the process, so in the library, messages wait for
-   * the start-up check, for a {@link Pause}, and for later steps if this one is out of time. {@link
-   * #deliverNext} then delivers them. The bank delivers them at once, even before the check,
-   * because its event {@code Resumed} must report a balance that includes them. Its handler sends
-   * nothing, so a stale store can't spend money this way.
+   * <p>A user's handler may have effects outside the process, so in the library, they wait for the
+   * start-up check and for their turn. The bank delivers them at once, because its event {@code
+   * Resumed} must report a balance that includes them. Its handler sends nothing, so a stale store
+   * can't spend money this way.
    */
-  public void replay() {
-    if (!loaded.isEmpty()) {
+  public void resume() {
+    while (!context.config().isLibrary() && deliverNext()) {}
+    if (isInChunks) {
+      isInChunks = false;
       store.deletePrefix(StoreKey.REPLAY.key());
+      held().forEach(each -> save(each.position(), each.arrival()));
     }
-    for (ArrivedMessage<M> arrival : loaded) {
-      if (context.config().isLibrary() && mustWait()) {
-        enqueue(arrival);
-      } else {
-        ArrivedMessage<M> decoded = decoded(arrival);
-        if (offer(decoded)) {
-          reportReceipt(decoded);
-        }
-      }
-    }
-    loaded.clear();
   }
 
-  private boolean mustWait() {
-    return !context.status().mayConnect()
-        || context.step().now() < pause.earliestDelivery()
-        || context.step().clock().isPastTarget()
-        || invoker.mustCommit();
+  private Stream<Held<M>> held() {
+    return queues.values().stream().flatMap(Deque::stream);
+  }
+
+  /** Returns all undelivered messages, undecoded. */
+  Stream<ArrivedMessage<M>> all() {
+    return held().map(Held::arrival);
   }
 
   private void enqueue(ArrivedMessage<M> arrival) {
-    queues
-        .computeIfAbsent(arrival.from(), _ -> new ArrayDeque<>())
-        .add(new Held<>(++lastPosition, arrival.with(null)));
-    save(lastPosition, arrival);
-    countIfOwn(arrival, 1);
+    save(++lastPosition, arrival);
+    hold(arrival.with(null));
+    poison.keep(arrival);
+  }
+
+  private void hold(ArrivedMessage<M> raw) {
+    queues.computeIfAbsent(raw.from(), _ -> new ArrayDeque<>()).add(new Held<>(lastPosition, raw));
+    countIfOwn(raw, 1);
   }
 
   private void countIfOwn(ArrivedMessage<M> arrival, int change) {
@@ -412,9 +407,7 @@ public final class Deliveries<M> {
     if (poison.isEmpty()) {
       return "";
     }
-    return queues.values().stream()
-        .flatMap(Deque::stream)
-        .map(Held::arrival)
+    return all()
         .filter(raw -> poison.reason(raw) != null)
         .map(raw -> "%s is blocked, because %s".formatted(raw.description(), poison.reason(raw)))
         .findFirst()
@@ -434,14 +427,14 @@ public final class Deliveries<M> {
 
   /** Deletes a message that is blocked. */
   public void drop(String id) {
-    ArrivedMessage<M> first = first(senderOf(id));
-    poison.remove(first.poisonKey()); // A restore still needs the copies.
-    removeFirst(first.from());
+    String from = senderOf(id);
+    poison.drop(queue(from).element().arrival());
+    removeFirst(from);
   }
 
   /**
-   * Returns the id by which a user can retry or drop a channel's first message. Positions are
-   * assigned anew at each start, so the id includes the incarnation. Otherwise, an old id could
+   * Returns the id by which a user can retry or drop a channel's first message. A later process may
+   * assign the same position again, so the id includes the incarnation. Otherwise, an old id could
    * drop the wrong message.
    */
   private String firstId(String from) {
@@ -469,9 +462,9 @@ public final class Deliveries<M> {
 
   /** Passes on every message, to be recorded as in flight in a snapshot. */
   public void record(SnapshotId id, BiConsumer<SnapshotId, ArrivedMessage<M>> recorder) {
-    check(loaded.isEmpty(), "stored messages are replayed before the first cut");
+    check(!isInChunks, "restored messages have their own keys before the first cut");
     takeOwn();
-    for (Held<M> each : queues.values().stream().flatMap(Deque::stream).toList()) {
+    for (Held<M> each : held().toList()) {
       ArrivedMessage<M> arrival = each.arrival();
       arrival.inFlight().add(id);
       if (arrival.inFlight().size() > MAX_IN_FLIGHT) {
@@ -480,14 +473,6 @@ public final class Deliveries<M> {
       save(each.position(), arrival);
       recorder.accept(id, arrival);
     }
-    if (!poison.isEmpty()) {
-      blocked.keySet().forEach(from -> poison.keepThroughRestores(first(from)));
-    }
-  }
-
-  /** Deletes what was kept here for a snapshot that can no longer be restored. */
-  public void forget(SnapshotId id) {
-    poison.removeCopies(id);
   }
 
   public void checkInvariants() {

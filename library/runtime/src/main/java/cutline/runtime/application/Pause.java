@@ -3,7 +3,7 @@ package cutline.runtime.application;
 import static cutline.runtime.time.Deadlines.AT_ONCE;
 import static cutline.runtime.time.Deadlines.NEVER;
 
-import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Backoff;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.time.StepClock;
@@ -23,7 +23,7 @@ import java.time.Duration;
  */
 public final class Pause {
 
-  private static final long DURATION = 2 * Link.MAX_REDIAL_DELAY;
+  private static final long DURATION = 2 * Backoff.SHORT_PAUSE;
 
   /** A member that takes longer has probably crashed, and will learn the decision at its start. */
   private static final long MAX_ANNOUNCEMENT = Duration.ofSeconds(5).toNanos();

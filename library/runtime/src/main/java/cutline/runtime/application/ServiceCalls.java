@@ -12,7 +12,7 @@ import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.keyed.KeyedMaps;
 import cutline.runtime.keyed.RequestEntries;
 import cutline.runtime.process.NodeContext;
-import cutline.runtime.time.StepClock;
+import cutline.runtime.process.Turn;
 import cutline.runtime.wire.SavedRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ final class ServiceCalls<M> {
   private final String map;
   private final EngineService<M> service;
   private final AttemptQueue queue;
+  private final Turn turn;
 
   /** The answers that await their turn. */
   private final Deque<Answer> answers = new ArrayDeque<>();
@@ -66,6 +68,7 @@ final class ServiceCalls<M> {
     this.map = ReservedMaps.SERVICE + name;
     this.service = service;
     this.queue = new AttemptQueue(service);
+    this.turn = new Turn(context.step(), Turn.BATCH);
   }
 
   /** Finds the unanswered requests. Call this once a restore has finished. */
@@ -96,30 +99,32 @@ final class ServiceCalls<M> {
 
   /** A service whose channel is blocked and full isn't called, because its answers have no room. */
   long dueAt(Deliveries<M> deliveries) {
-    long work = answers.isEmpty() ? queue.nextStart() : AT_ONCE;
+    long work = answers.isEmpty() ? nextStart() : AT_ONCE;
     return Math.min(queue.nextTimeout(), deliveries.accepts(name) ? work : NEVER);
   }
 
-  void runDue(ApplicationInvoker<?, M> invoker, Deliveries<M> deliveries, long now) {
-    StepClock clock = context.step().clock();
-    long start = clock.elapsed();
-    while (!answers.isEmpty() && deliveries.accepts(name) && !invoker.mustCommit()) {
-      deliver(answers.remove(), deliveries);
-      if (clock.isPastLimit(start)) {
-        break;
-      }
-    }
+  /** A process that is closing starts no attempt, because it might not commit the answer. */
+  private long nextStart() {
+    return context.admission().isStopped() ? NEVER : queue.nextStart();
+  }
+
+  boolean hasRunningAttempts(Deliveries<M> deliveries) {
+    return deliveries.accepts(name) && (queue.nextTimeout() != NEVER || !answers.isEmpty());
+  }
+
+  /**
+   * Delivers answers, ends overdue attempts, and starts new ones. The step has taken all its mail
+   * by now, so an attempt that has answered in time never times out, however long its answer waits.
+   */
+  void runDue(Deliveries<M> deliveries, long now) {
+    turn.repeat(() -> deliverNext(deliveries));
     while (queue.nextTimeout() <= now) {
       Outstanding late = queue.firstRunning();
       late.interrupt.run();
       failed(late, late.failures, new TimeoutException("no answer within " + service.timeout()));
     }
-    while (answers.isEmpty() && deliveries.accepts(name)) {
-      Outstanding next = queue.start(now);
-      if (next == null) {
-        break;
-      }
-      attempt(next, now);
+    while (answers.isEmpty() && deliveries.accepts(name) && nextStart() <= now) {
+      attempt(queue.start(now), now);
     }
   }
 
@@ -163,22 +168,31 @@ final class ServiceCalls<M> {
     }
   }
 
+  /** Delivers the oldest answer, and returns whether it could. */
+  private boolean deliverNext(Deliveries<M> deliveries) {
+    if (answers.isEmpty() || !deliveries.accepts(name)) {
+      return false;
+    }
+    Answer answer = answers.remove();
+    maps.removeAtOnce(map, answer.request().id);
+    deliveries.offer(deliveries.decoded(message(answer.request(), answer.bytes())));
+    return true;
+  }
+
   /**
-   * If the answer crashes the process, the next one asks the service again. The message's number
-   * comes from the id, so that this process finds the poison record.
+   * An answer isn't stored before it is delivered. If its handler crashes the process, the next
+   * process calls the service again, and must recognize the new answer as poison. Poison records
+   * name a message by its number, so we derive that number from the request's id.
    */
-  private void deliver(Answer answer, Deliveries<M> deliveries) {
-    String id = answer.request().id;
-    maps.removeAtOnce(map, id);
-    deliveries.offer(
-        deliveries.decoded(
-            new ArrivedMessage<>(
-                name,
-                RequestCodec.number(id),
-                List.of(),
-                answer.bytes(),
-                null,
-                new ArrayList<>())));
+  private ArrivedMessage<M> message(Outstanding request, ByteString answer) {
+    long number = RequestCodec.number(request.id);
+    return new ArrivedMessage<>(name, number, List.of(), answer, null, new ArrayList<>());
+  }
+
+  /** Returns an empty message for each answer that is still to be delivered. */
+  Stream<ArrivedMessage<M>> awaited() {
+    return Stream.concat(queue.unanswered(), answers.stream().map(Answer::request))
+        .map(request -> message(request, ByteString.EMPTY));
   }
 
   void measure(Deliveries<M> deliveries) {

@@ -2,6 +2,7 @@ package cutline.runtime.application;
 
 import static cutline.runtime.time.Deadlines.NEVER;
 
+import cutline.runtime.ArrivedMessage;
 import cutline.runtime.EngineService;
 import cutline.runtime.keyed.KeyedMaps;
 import cutline.runtime.keyed.RequestEntries;
@@ -10,6 +11,7 @@ import cutline.runtime.process.NodeContext;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** All services of a process. Calling them starts new work, so they wait whenever timers do. */
@@ -70,10 +72,20 @@ final class Services<M> {
     return Math.max(next, pause.earliestTimer());
   }
 
-  void runDue(ApplicationInvoker<?, M> invoker, Deliveries<M> deliveries, long now) {
+  void runDue(Deliveries<M> deliveries, long now) {
     if (pause.earliestTimer() <= now) {
-      all.values().forEach(service -> service.runDue(invoker, deliveries, now));
+      all.values().forEach(service -> service.runDue(deliveries, now));
     }
+  }
+
+  /** See {@link ServiceCalls#awaited}. */
+  Stream<ArrivedMessage<M>> awaited() {
+    return all.values().stream().flatMap(ServiceCalls::awaited);
+  }
+
+  boolean hasRunningAttempts(Deliveries<M> deliveries) {
+    return pause.earliestTimer() != NEVER
+        && all.values().stream().anyMatch(service -> service.hasRunningAttempts(deliveries));
   }
 
   void measure(Deliveries<M> deliveries) {

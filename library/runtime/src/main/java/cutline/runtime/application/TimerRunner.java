@@ -11,15 +11,14 @@ import cutline.runtime.keyed.TimerQueue;
 import cutline.runtime.keyed.TimerQueue.Timer;
 import cutline.runtime.listener.Warning;
 import cutline.runtime.process.NodeContext;
-import cutline.runtime.time.StepClock;
+import cutline.runtime.process.Turn;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Calls the application for each timer that is due. The timers of one step share its commit.
@@ -46,10 +45,9 @@ public final class TimerRunner<M> {
   private final TimerQueue queue;
   private final PoisonRecords poison;
 
-  /** The keys of the timers that were blocked at the last {@link #updateRecords}. */
-  private final Set<String> recorded = new TreeSet<>();
-
   private final Pause pause;
+  private final Turn turn;
+  private final Turn retryTurn;
 
   private boolean hasWaitedForCommit;
   private int failedRetries;
@@ -71,33 +69,39 @@ public final class TimerRunner<M> {
     this.keyed = keyed;
     this.queue = keyed.timers();
     this.poison = poison;
-    for (String key : poison.timers()) {
-      Timer timer = keyed.timer(key);
-      if (timer == null) {
-        poison.removeTimer(key);
-        continue;
-      }
-      poison.keepThroughRestores(timer);
-      if (poison.reason(timer) != null) {
-        recorded.add(key);
-        queue.block(timer);
-        context.warn(
-            new Warning(
-                Warning.Kind.BLOCKED,
-                "%s blocks %s, because %s. Fix the cause, and then retry it, or cancel it"
-                    .formatted(context.name(), timer.description(), poison.reason(timer))));
-      }
-    }
+    this.turn = new Turn(context.step(), MAX_PER_STEP);
+    this.retryTurn = new Turn(context.step(), MAX_PER_STEP);
   }
 
-  /** Updates the poison records of blocked timers that have been set again, retried or canceled. */
-  void updateRecords() {
-    queue.blocked().forEach(poison::keepThroughRestores);
-    if (recorded.size() > queue.blocked().size()) {
-      Set<String> blocked = blocked().keySet();
-      recorded.stream().filter(key -> !blocked.contains(key)).forEach(poison::removeTimer);
-      recorded.retainAll(blocked);
+  /** Returns the timers that may have a poison record. */
+  Stream<Timer> withRecords() {
+    return poison.timers().stream().map(keyed::timer).filter(Objects::nonNull);
+  }
+
+  /** Blocks a timer if it is poison, and returns whether it is. */
+  boolean blockIfPoison(Timer timer) {
+    String reason = poison.reason(timer);
+    if (reason != null) {
+      poison.keep(timer);
+      queue.block(timer);
+      context.warn(
+          new Warning(
+              Warning.Kind.BLOCKED,
+              "%s blocks %s, because %s. Fix the cause, and then retry it, or cancel it"
+                  .formatted(context.name(), timer.description(), reason)));
     }
+    return reason != null;
+  }
+
+  /**
+   * Drops the poison records of the timers that have been canceled. A poison timer that isn't
+   * blocked is a new one, which was set after that.
+   */
+  void endStep() {
+    poison.dropTimers((key, isPoison) -> {
+      Timer timer = keyed.timer(key);
+      return timer == null || (isPoison && !queue.isBlocked(timer));
+    });
   }
 
   /** Returns the keys of the blocked timers, each with the reason. */
@@ -114,11 +118,12 @@ public final class TimerRunner<M> {
    */
   public void retry(String key) {
     Timer timer = keyed.timer(key);
-    if (timer == null || !queue.blocked().contains(timer)) {
+    if (timer == null || !queue.isBlocked(timer)) {
       throw new EngineRefusedException(
           EngineRefusedException.Kind.NOT_FOUND,
           "no timer with the key '%s' is blocked".formatted(key));
     }
+    poison.release(timer);
     queue.unblock(timer);
   }
 
@@ -130,7 +135,6 @@ public final class TimerRunner<M> {
    * Returns when the next timer or retry is due, converted from the timers' clock to the engine's.
    */
   private long nextTimer(long now) {
-
     Timer first = queue.first();
     if (first == null) {
       return nextRetry();
@@ -154,24 +158,8 @@ public final class TimerRunner<M> {
   public void runDue(long now) {
     if (pause.earliestTimer() <= now) {
       hasWaitedForCommit = false;
-      repeat(() -> retryNext(now));
-      repeat(() -> fireNext(now));
-    }
-  }
-
-  /**
-   * Repeats {@code work} until it returns {@code false}, or has used its share of the step. The
-   * share counts from now, so timers still fire if calls and messages have made the step late.
-   */
-  private void repeat(BooleanSupplier work) {
-    StepClock clock = context.step().clock();
-    long end = clock.elapsed() + StepClock.TARGET;
-    int count = 0;
-    while (count < MAX_PER_STEP
-        && !invoker.mustCommit()
-        && work.getAsBoolean()
-        && clock.elapsed() <= end) {
-      count++;
+      retryTurn.repeat(() -> retryNext(now));
+      turn.repeat(() -> fireNext(now));
     }
   }
 
@@ -183,8 +171,9 @@ public final class TimerRunner<M> {
     } else if (keyed.isUnsaved(first.entry())) {
       hasWaitedForCommit = true;
       return false;
+    } else if (!blockIfPoison(first)) {
+      fire(first, now);
     }
-    fire(first, now);
     return true;
   }
 

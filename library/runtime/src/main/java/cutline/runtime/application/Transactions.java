@@ -1,5 +1,6 @@
 package cutline.runtime.application;
 
+import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
 import cutline.runtime.ClientRequest;
 import cutline.runtime.EngineRefusedException;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The parts of an epoch that call the application: the invoker, and the messages, timers, requests
@@ -54,7 +56,7 @@ public final class Transactions<S, M> {
     this.context = context;
     this.userCode = userCode;
     events = new CommittedEventReporter<>(context, local);
-    poison = new PoisonRecords(context.store(), local.restored());
+    poison = new PoisonRecords(context, local.restored());
     pause = new Pause(context, peers);
     KeyedMaps maps = new KeyedMaps(keyed, userCode.codec(), new CallGuard());
     clients = new ClientRequests<>(context, userCode, keyed.requests(), maps);
@@ -64,22 +66,38 @@ public final class Transactions<S, M> {
     invoker = new ApplicationInvoker<>(context, userCode, poison, sender, keyed);
     // This commits, so it comes after the invoker has read the state. A program that can't read the
     // state must leave the store as it was, and must not fence a process that can.
-    if (keyed.finishRestore(userCode.time(context.step().now()))) {
-      poison.restoreTimers(keyed);
-    }
+    keyed.finishRestore(userCode.time(context.step().now()));
     if (keyed.requests().hasUnlisted()) {
       context.warn(
           new Warning(Warning.Kind.UNLISTED_REQUESTS, ReservedMaps.whyUnlisted(context.name())));
     }
-    poison.expireRequests();
     clients.load();
     services.load();
-    deliveries = new Deliveries<>(context, userCode, poison, invoker, sender.own(), events, pause);
+    deliveries = new Deliveries<>(context, userCode, poison, invoker, sender.own(), events);
     timers = new TimerRunner<>(context, userCode.application(), poison, invoker, keyed, pause);
     expiries =
         List.of(
             new Expiry(userCode, keyed.requests(), maps, pause, ReservedMaps.REPLIES),
             new Expiry(userCode, keyed.requests(), maps, pause, ReservedMaps.FORGOTTEN));
+  }
+
+  /**
+   * Finishes the load, once the process knows its snapshots.
+   *
+   * @param kept returns the snapshots of which this process has a part
+   */
+  public void blockPoison(Supplier<List<SnapshotId>> kept) {
+    poison.follow(
+        kept,
+        () ->
+            Stream.concat(
+                Stream.concat(deliveries.all(), services.awaited()), timers.withRecords()));
+    timers.withRecords().forEach(timers::blockIfPoison);
+    timers.endStep();
+  }
+
+  public PoisonRecords poison() {
+    return poison;
   }
 
   public UserCode<S, M> userCode() {
@@ -117,7 +135,7 @@ public final class Transactions<S, M> {
     if (reason != null) {
       throw new EngineRefusedException(
           EngineRefusedException.Kind.FAILED,
-          "%s refuses %s until its next start, because %s"
+          "%s refuses %s until an operator releases it, because %s"
               .formatted(context.name(), request.description(), reason));
     } else if (clients.accept(request.key(), message, caller)) {
       userCode.application().onRequest(request.key(), message, sender);
@@ -137,13 +155,18 @@ public final class Transactions<S, M> {
    * Does the work that is due. Call this in each step, after all other calls to the application.
    */
   public void runDue(long now) {
-    services.runDue(invoker, deliveries, now);
+    services.runDue(deliveries, now);
     timers.runDue(now);
     expiries.forEach(expiry -> expiry.runDue(now));
     deliveries.endStep();
-    invoker.endStep();
+    sender.endStep();
     pause.beginIfTooSlow(now);
-    timers.updateRecords();
+    timers.endStep();
+  }
+
+  /** Returns whether an attempt is running, or its answer is about to be delivered. */
+  public boolean hasRunningAttempts() {
+    return services.hasRunningAttempts(deliveries);
   }
 
   /** Tells the listener how much is waiting in this process. */

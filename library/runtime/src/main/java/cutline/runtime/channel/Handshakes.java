@@ -10,6 +10,7 @@ import cutline.runtime.process.NodeContext;
 import cutline.runtime.store.Store;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,8 +110,8 @@ public final class Handshakes {
     for (Peer peer : peers) {
       peer.link().giveUpIfOverdue(now);
       if (dialAt(peer) <= now) {
-        peer.link().dialing();
-        links.dial(peer.name(), /* isProbe= */ false, /* isPatient= */ false);
+        Duration timeout = peer.link().dialing(now);
+        links.dial(peer.name(), /* isProbe= */ false, /* isPatient= */ false, timeout);
       }
     }
   }

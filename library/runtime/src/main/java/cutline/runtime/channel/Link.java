@@ -24,17 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Link {
 
-  public static final long MIN_REDIAL_DELAY = Duration.ofMillis(20).toNanos();
-  public static final long MAX_REDIAL_DELAY = Duration.ofMillis(250).toNanos();
-
-  public static final long HELLO_TIMEOUT = Duration.ofSeconds(5).toNanos();
-
   /**
    * After a connection ends, we refuse other processes with the peer's name for this long. The peer
-   * may still be running, and a duplicate could otherwise take its place before it reconnects. A
+   * may still be running, and a duplicate could otherwise take its place before it reconnects. So
+   * meanwhile, the side that dials pauses for at most half as long, even in a large system. A
    * standby that has claimed the peer's database needn't wait, because it has fenced the peer.
    */
-  private static final long RESERVATION_TIME = 2 * MAX_REDIAL_DELAY;
+  private static final long RESERVATION_TIME = 2 * Backoff.SHORT_PAUSE;
 
   private static final int MAX_REPORTED = 4;
 
@@ -69,6 +65,7 @@ public final class Link {
   private record AwaitingClose() implements State {}
 
   private final boolean dials;
+  private final Backoff backoff;
   private State state = new Idle(0);
 
   /** The connection that carries the channels; {@code null} if the peer is disconnected. */
@@ -77,10 +74,8 @@ public final class Link {
   /** When the {@link #RESERVATION_TIME} after the last connection ends. */
   private long reservedUntil = AT_ONCE;
 
-  /**
-   * How many dials have ended since the last entry arrived. Each doubles the delay before the next.
-   */
-  private int failures;
+  /** When the current dial began; {@code NEVER} once it has led to a {@link #session}. */
+  private long dialedAt = NEVER;
 
   /** The last few reasons for being disconnected that the log has shown; see {@link #addReason}. */
   private final SequencedSet<String> reported = new LinkedHashSet<>();
@@ -90,10 +85,11 @@ public final class Link {
 
   /**
    * If {@code dials} is true, this process connects to the peer; otherwise, the peer connects to
-   * this process.
+   * this process. {@code peers} is how many peers this process has.
    */
-  Link(boolean dials) {
+  Link(boolean dials, int peers) {
     this.dials = dials;
+    this.backoff = new Backoff(peers);
   }
 
   boolean dials() {
@@ -104,21 +100,41 @@ public final class Link {
     return dials && state instanceof Idle idle ? idle.redialAt() : NEVER;
   }
 
-  void dialing() {
+  Backoff backoff() {
+    return backoff;
+  }
+
+  /** Begins a dial, and returns how long it may wait for the peer's greeting. */
+  Duration dialing(long now) {
     check(dials && state instanceof Idle, "a process dials one connection to a peer at a time");
     state = new Dialing();
+    dialedAt = now;
     isUnreachable = false;
+    return Duration.ofNanos(backoff.timeout());
   }
 
   void dialFailed(long now) {
+    if (now - dialedAt >= backoff.timeout()) {
+      backoff.timedOut();
+    }
     dialEnded(now);
     isUnreachable = true;
   }
 
-  /** Dials at once if the last attempt has reached nobody, because the peer has just shown up. */
-  void redialIfUnreachable() {
-    if (isUnreachable && state instanceof Idle) {
+  /**
+   * Handles a probe from the peer, which shows that it is there. If the probe {@code isFromNew}
+   * process, the earlier failures say nothing about that one. Otherwise, we dial at once only if
+   * the last dial has reached nobody, or two processes that refuse each other would never pause.
+   */
+  void probed(boolean isFromNew, long now) {
+    if (isFromNew) {
+      backoff.resetPause();
+    }
+    if (state instanceof Idle && (isFromNew || isUnreachable)) {
       state = new Idle(0);
+    } else if (isFromNew && state instanceof AwaitingHello(Session made, long deadline)) {
+      // We may be waiting for the process that this one has replaced.
+      state = new AwaitingHello(made, Math.min(deadline, now + backoff.firstTimeout()));
     }
   }
 
@@ -135,17 +151,12 @@ public final class Link {
   }
 
   private void dialEnded(long now) {
-    state =
-        new Idle(now + Math.min(MAX_REDIAL_DELAY, MIN_REDIAL_DELAY << Math.min(failures++, 10)));
-  }
-
-  /** Resets the delay before the next attempt to connect, because this connection has worked. */
-  void resetBackoff() {
-    failures = 0;
+    long pause = backoff.nextPause(dialedAt == NEVER ? 0 : now - dialedAt);
+    state = new Idle(now + (now < reservedUntil ? Math.min(pause, Backoff.SHORT_PAUSE) : pause));
   }
 
   void connected(Session made, long now) {
-    state = new AwaitingHello(made, now + HELLO_TIMEOUT);
+    state = new AwaitingHello(made, now + backoff.timeout());
   }
 
   boolean awaitsHello(Session made) {
@@ -160,6 +171,7 @@ public final class Link {
     if (state instanceof AwaitingHello awaiting && awaiting.deadline() <= now) {
       state = new AwaitingClose();
       awaiting.session().close();
+      backoff.timedOut();
     }
   }
 
@@ -217,22 +229,24 @@ public final class Link {
     session = agreed.session();
     state = dials ? new AwaitingClose() : new Idle(0);
     reported.clear();
+    dialedAt = NEVER;
+    backoff.connected();
   }
 
   /** Handles the end of a connection. Returns whether it was the current {@link #session}. */
   boolean closed(Session ended, boolean wasDialed, long now) {
+    boolean wasCurrent = session == ended;
+    if (wasCurrent) {
+      session = null;
+      reservedUntil = now + RESERVATION_TIME;
+    }
     Offer offer = offer();
     if (wasDialed) {
       dialEnded(now);
     } else if (offer != null && offer.session() == ended) {
       state = new Idle(0);
     }
-    if (session != ended) {
-      return false;
-    }
-    session = null;
-    reservedUntil = now + RESERVATION_TIME;
-    return true;
+    return wasCurrent;
   }
 
   /** Closes the current {@link #session}, and returns whether there was one. */
@@ -271,7 +285,7 @@ public final class Link {
       state = new Idle(0);
     }
     reservedUntil = AT_ONCE;
-    failures = 0;
+    backoff.resetPause();
     reported.clear();
     isUnreachable = false;
   }

@@ -4,6 +4,7 @@ import cutline.runtime.network.Connection;
 import cutline.runtime.network.DialFailure;
 import cutline.runtime.network.Transport;
 import cutline.runtime.process.NodeContext;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -22,7 +23,9 @@ public final class Links {
     this.transport = transport;
     this.mailbox = mailbox;
     for (int index = 0; index < context.topology().size(); index++) {
-      links.put(context.topology().name(index), new Link(context.self() < index));
+      links.put(
+          context.topology().name(index),
+          new Link(context.self() < index, context.topology().size() - 1));
     }
   }
 
@@ -35,7 +38,7 @@ public final class Links {
   }
 
   /** Dials a peer. The outcome arrives as {@link Mail}. See {@link Transport.Dialer}. */
-  void dial(String peer, boolean isProbe, boolean isPatient) {
+  void dial(String peer, boolean isProbe, boolean isPatient, Duration timeout) {
     transport.dial(
         peer,
         new Transport.Dialer() {
@@ -47,6 +50,11 @@ public final class Links {
           @Override
           public boolean isProbe() {
             return isProbe;
+          }
+
+          @Override
+          public Duration timeout() {
+            return timeout;
           }
 
           @Override

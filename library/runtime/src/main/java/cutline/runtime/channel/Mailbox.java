@@ -3,7 +3,6 @@ package cutline.runtime.channel;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 
 /**
  * Events waiting for a process, in order of arrival. Any thread may post events, but only one
@@ -12,9 +11,6 @@ import java.util.function.IntPredicate;
  * {@code ControlConnection} limits the calls. A service's limit does so for its tasks.
  */
 public final class Mailbox {
-
-  /** The most calls, and the most entries, that share one step and its commit. */
-  public static final int BATCH = 2_048;
 
   private final Queue<Mail> mail = new LinkedBlockingQueue<>();
   private final Heartbeats heartbeats;
@@ -59,20 +55,14 @@ public final class Mailbox {
     return mail.isEmpty();
   }
 
-  /**
-   * Passes on the events that are waiting now, until the step has run enough calls. Other events
-   * take little time. {@code mustYield} receives the number of calls so far.
-   */
-  public void drain(IntPredicate mustYield, Consumer<Mail> handler) {
-    for (int left = mail.size(), calls = 0; left > 0 && !closed; left--) {
+  /** Passes on the events that are waiting now. */
+  public void drain(Consumer<Mail> handler) {
+    for (int left = mail.size(); left > 0 && !closed; left--) {
       Mail item = mail.poll();
       if (item == null) {
         return; // Another thread has just closed the mailbox.
       }
       handler.accept(item);
-      if (item instanceof Mail.Call && (++calls == BATCH || mustYield.test(calls))) {
-        return;
-      }
     }
   }
 }

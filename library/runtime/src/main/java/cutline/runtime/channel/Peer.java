@@ -404,7 +404,7 @@ public final class Peer {
     received.add(number);
     receivedDigest += numbered.digest();
     changed = true;
-    link.resetBackoff();
+    link.backoff().resetPause();
   }
 
   /**

@@ -76,14 +76,14 @@ public final class StartupCheck {
   /** How long a call waits for the check, and a process before it warns, in nanoseconds. */
   public static final long WAIT_TIMEOUT = Duration.ofSeconds(10).toNanos();
 
-  /** How often a disconnected peer is probed if nothing depends on its answer, in nanoseconds. */
+  /** How often a running process probes a disconnected peer, in nanoseconds. */
   private static final long REFRESH_INTERVAL = Duration.ofSeconds(5).toNanos();
 
   /**
-   * A process of another system counts as gone once it hasn't been seen for this many nanoseconds.
-   * If it were still running, it would have dialed several times by then.
+   * A process of another system counts as gone once it hasn't been seen for this many of the
+   * longest pauses. If it were still running, it would have dialed several times by then.
    */
-  private static final long OTHER_SYSTEM_TIMEOUT = 4 * Link.MAX_REDIAL_DELAY;
+  private static final int OTHER_SYSTEM_PAUSES = 4;
 
   /** What a peer has last said about this process. */
   private enum Answer {
@@ -389,11 +389,12 @@ public final class StartupCheck {
     for (Probe probe : probes.values()) {
       probe.link.giveUpIfOverdue(now);
       if (probe.dueAt(peers) <= now) {
-        probe.link.dialing();
+        Duration timeout = probe.link.dialing(now);
         probe.hasDialed = true;
         // After a miss at one address, the dial is patient: it waits for the next address, even if
         // that is slow.
-        links.dial(probe.name, true, probe.misses > 0 && probe.misses < probe.addresses());
+        boolean isPatient = probe.misses > 0 && probe.misses < probe.addresses();
+        links.dial(probe.name, /* isProbe= */ true, isPatient, timeout);
       }
     }
   }
@@ -488,8 +489,7 @@ public final class StartupCheck {
       hellos.learnOfRestore(probe);
       boolean isOccupied = peer.isConnected() && peer.isOtherThan(probe);
       hellos.sendLast(session, hellos.to(peer.name()).setOccupied(isOccupied));
-      peer.link().redialIfUnreachable();
-      probe(peer.name()).link.redialIfUnreachable();
+      probe(peer.name()).probedBy(probe.getNonce(), peer, now);
     }
   }
 
@@ -528,7 +528,7 @@ public final class StartupCheck {
     final String name;
 
     /** Makes the probes' connections, whichever of the two processes dials for the channels. */
-    final Link link = new Link(true);
+    final Link link = new Link(/* dials= */ true, context.topology().size() - 1);
 
     /** The connection of a probe that hasn't been answered yet, if any. */
     @Nullable Session open;
@@ -544,12 +544,22 @@ public final class StartupCheck {
     boolean hasOtherSystem;
     long otherSystemSeen;
 
+    /** The nonce of the process that has last probed us under this name, if any. */
+    @Nullable Long lastNonce;
+
     Probe(String name) {
       this.name = name;
     }
 
     boolean isForDuplicate() {
       return name.equals(context.name());
+    }
+
+    void probedBy(Long nonce, Peer peer, long now) {
+      boolean isNew = !nonce.equals(lastNonce);
+      lastNonce = nonce;
+      peer.link().probed(isNew, now);
+      link.probed(isNew, now);
     }
 
     /** Each dial looks up the peer's host names, so this number can change. */
@@ -584,7 +594,10 @@ public final class StartupCheck {
       } else if (mayConnect && peer.link().dials()) {
         return NEVER; // Our own dials for the channels bring the same answers.
       }
-      return Math.max(link.dialAt(), lastContact + REFRESH_INTERVAL);
+      // A process that is still waiting confirms nothing anyway, so it gives the peer the time that
+      // a handshake may take. In a new system, more probes would only slow the handshakes down.
+      long interval = context.status().isRunning() ? REFRESH_INTERVAL : link.backoff().timeout();
+      return Math.max(link.dialAt(), lastContact + interval);
     }
 
     /**
@@ -609,7 +622,7 @@ public final class StartupCheck {
         remark = details;
       }
       lastContact = now;
-      hasOtherSystem &= now - otherSystemSeen < OTHER_SYSTEM_TIMEOUT;
+      hasOtherSystem &= now - otherSystemSeen < OTHER_SYSTEM_PAUSES * link.backoff().longestPause();
     }
   }
 

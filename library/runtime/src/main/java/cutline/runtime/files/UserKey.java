@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,18 @@ public final class UserKey {
 
   private static final String ALGORITHM = "HmacSHA256";
 
+  /** The file may be replaced while a process runs, so it is read again after a second. */
+  private static final long REREAD_INTERVAL = Duration.ofSeconds(1).toNanos();
+
   /** The key file, or {@code null} if the key is kept in the temporary directory. */
   private final @Nullable Path chosen;
+
+  /**
+   * Signs with the key that was read at {@link #readAt}; {@code null} before the first signature.
+   */
+  private @Nullable Mac mac;
+
+  private long readAt;
 
   /** Uses the key in this file, which is created when it is first needed. */
   public UserKey(Path file) {
@@ -72,17 +83,20 @@ public final class UserKey {
    *
    * @throws IOException if the key file can't be used; the message says what to do
    */
-  public byte[] sign(byte[] text) throws IOException {
+  public synchronized byte[] sign(byte[] text) throws IOException {
     try {
-      Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(new SecretKeySpec(read(), ALGORITHM));
+      if (mac == null || System.nanoTime() - readAt > REREAD_INTERVAL) {
+        SecretKeySpec key = new SecretKeySpec(read(), ALGORITHM);
+        mac = Mac.getInstance(ALGORITHM);
+        mac.init(key);
+        readAt = System.nanoTime();
+      }
       return mac.doFinal(text);
     } catch (GeneralSecurityException e) {
       throw new AssertionError("every JVM supports " + ALGORITHM, e);
     }
   }
 
-  /** Reads the key file for every signature, because the file may have been replaced. */
   private byte[] read() throws IOException {
     Path file = file();
     Path directory = file.toAbsolutePath().resolveSibling("");

@@ -392,14 +392,13 @@ public final class KeyedState {
    * every cut intact: later snapshots can still be restored, and after a crash, it starts over.
    *
    * @param time when the requests that it undoes count as forgotten
-   * @return whether there was one
    */
-  public boolean finishRestore(long time) throws Store.StoreException {
+  public void finishRestore(long time) throws Store.StoreException {
     List<String> wanted = new ArrayList<>();
     store.scan(
         StoreKey.ROLLBACK.key(), (key, id) -> wanted.add(new String(id, StandardCharsets.UTF_8)));
     if (wanted.isEmpty()) {
-      return false;
+      return;
     }
     check(
         wanted.getFirst().isEmpty() || !cuts.since(wanted.getFirst()).isEmpty(),
@@ -423,7 +422,6 @@ public final class KeyedState {
     store.delete(StoreKey.ROLLBACK.key());
     saveChanges();
     store.commit();
-    return true;
   }
 
   /**

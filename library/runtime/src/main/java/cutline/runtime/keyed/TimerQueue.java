@@ -37,11 +37,6 @@ public final class TimerQueue {
       return StoreKey.POISON_TIMER.key(key());
     }
 
-    /** Returns the key for a copy of the poison record, which holds only for this due time. */
-    public String copyKey() {
-      return StoreKey.POISON_COPY.key("timer " + due + " " + key());
-    }
-
     @Override
     public String description() {
       return "the timer '" + Untrusted.line(key()) + "'";
@@ -119,6 +114,10 @@ public final class TimerQueue {
 
   public Collection<Timer> blocked() {
     return Collections.unmodifiableCollection(blocked.values());
+  }
+
+  public boolean isBlocked(Timer timer) {
+    return blocked.containsKey(timer.entry());
   }
 
   public void unblock(Timer timer) {

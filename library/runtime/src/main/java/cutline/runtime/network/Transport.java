@@ -1,6 +1,7 @@
 package cutline.runtime.network;
 
 import cutline.runtime.encoding.MalformedException;
+import java.time.Duration;
 
 /**
  * Connects processes and carries frames between them. The first frame on a connection always
@@ -44,6 +45,14 @@ public interface Transport {
      */
     default boolean isPatient() {
       return false;
+    }
+
+    /**
+     * Returns how long to wait for the peer's greeting, once its host has accepted the connection.
+     * The network's own limit applies if that is longer.
+     */
+    default Duration timeout() {
+      return Duration.ZERO;
     }
 
     /** Called before any frame arrives. Returns the receiver for the new connection. */

@@ -1,7 +1,14 @@
 package cutline.runtime.network;
 
+import java.time.Duration;
+
 /** Closes a new connection if the certificate at the other end isn't for the expected peer. */
 record VerifyingDialer(String peer, Transport.Dialer dialer) implements Transport.Dialer {
+
+  @Override
+  public Duration timeout() {
+    return dialer.timeout();
+  }
 
   @Override
   public Transport.Receiver connected(Connection connection) {

@@ -4,11 +4,11 @@ import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.runtime.application.ApplicationInvoker;
 import cutline.runtime.channel.Mail;
-import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.StartupCheck;
 import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.Turn;
+import cutline.runtime.process.status.CallAdmission;
 import cutline.runtime.process.status.CallAdmission.Need;
-import cutline.runtime.time.StepClock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -25,19 +25,55 @@ final class Calls {
 
   private final NodeContext<?, ?> context;
   private final OwnerCheck ownerCheck;
+  private final Turn turn;
+
+  /** The calls that wait for their turn. */
+  private final Deque<Mail.Call> queued = new ArrayDeque<>();
+
+  /** The calls that wait for the start-up check. They have arrived before the others. */
   private final Deque<Held> held = new ArrayDeque<>();
 
   Calls(NodeContext<?, ?> context, OwnerCheck ownerCheck) {
     this.context = context;
     this.ownerCheck = ownerCheck;
+    this.turn = new Turn(context.step(), Turn.BATCH);
   }
 
   void arrived(Mail.Call call, ApplicationInvoker<?, ?> invoker, long now) {
-    if (call.need() != Need.NOTHING && (context.status().isWaiting() || !held.isEmpty())) {
+    queued.add(call);
+    runDue(invoker, now);
+  }
+
+  long dueAt(long now) {
+    return queued.isEmpty() ? holdEndsAt(now) : now;
+  }
+
+  private long holdEndsAt(long now) {
+    if (held.isEmpty()) {
+      return NEVER;
+    }
+    return context.status().isWaiting() ? held.element().deadline() : now;
+  }
+
+  void runDue(ApplicationInvoker<?, ?> invoker, long now) {
+    turn.repeat(() -> takeNext(invoker, now));
+  }
+
+  /** Runs or holds the next call, and returns whether there was one. */
+  private boolean takeNext(ApplicationInvoker<?, ?> invoker, long now) {
+    if (holdEndsAt(now) <= now) {
+      run(held.remove().call(), invoker);
+      return true;
+    }
+    Mail.Call call = queued.poll();
+    if (call == null) {
+      return false;
+    } else if (call.need() != Need.NOTHING && context.status().isWaiting()) {
       held.add(new Held(call, now + StartupCheck.WAIT_TIMEOUT));
     } else {
       run(call, invoker);
     }
+    return true;
   }
 
   private void run(Mail.Call call, ApplicationInvoker<?, ?> invoker) {
@@ -59,25 +95,6 @@ final class Calls {
     } catch (Error e) {
       call.crashed().run();
       throw e;
-    }
-  }
-
-  long dueAt(long now) {
-    if (held.isEmpty()) {
-      return NEVER;
-    }
-    return context.status().isWaiting() ? held.element().deadline() : now;
-  }
-
-  /** Runs the calls whose wait is over, as far as they fit into this step. */
-  void runDue(ApplicationInvoker<?, ?> invoker, long now) {
-    StepClock clock = context.step().clock();
-    long start = held.isEmpty() ? 0 : clock.elapsed();
-    for (int left = Mailbox.BATCH; left > 0 && dueAt(now) <= now; left--) {
-      run(held.remove().call(), invoker);
-      if (clock.isPastLimit(start)) {
-        return;
-      }
     }
   }
 }

@@ -26,6 +26,7 @@ import cutline.runtime.network.Transport;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.Turn;
 import cutline.runtime.process.status.CallAdmission;
 import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.snapshot.RestoreProtocol;
@@ -52,9 +53,6 @@ import org.jspecify.annotations.Nullable;
  * it rolls the keyed state back, and resets the links.
  */
 public final class Engine<S, M> {
-
-  /** Calls yield to other work after a multiple of this many. */
-  private static final int CALL_STRIDE = 256;
 
   private final NodeAccess<S, M> access = new NodeAccess<>(this);
   private final Answers answers = new Answers();
@@ -196,13 +194,14 @@ public final class Engine<S, M> {
    * The first phase: handles what has arrived, and what is due. All of that changes only memory and
    * the store's batch. Returns whether the engine is still running.
    *
-   * <p>Calls, entries and timers share the step's time, so that a flood of one kind can't starve
-   * the others: each stops when the {@link StepClock} says so, and continues in the next step. The
+   * <p>The step takes all its mail, so nothing waits behind another kind of work. Whatever calls
+   * the application joins the queue of its kind, and runs in that kind's {@link Turn}. The
    * snapshots' work comes last, because it acts on what the step has brought, such as the last
    * report of a snapshot.
    */
   private boolean apply(boolean takesMail, long now) {
     Transactions<S, M> transactions = epoch.transactions();
+    context.step().beginRound();
     epoch.beginStep(now);
     // A timer fires only once it is committed. If one had to wait for the last commit, fire it
     // before the mail: a call could set it again, and it would wait forever.
@@ -210,7 +209,7 @@ public final class Engine<S, M> {
       transactions.timers().runDue(now);
     }
     if (takesMail) {
-      mailbox.drain(this::mustYield, item -> handle(item, now));
+      mailbox.drain(item -> handle(item, now));
     }
     if (isHalted()) {
       return false;
@@ -223,17 +222,6 @@ public final class Engine<S, M> {
     epoch.snapshots().runDue(now);
     startup.warnIfWaiting(now);
     return !isHalted();
-  }
-
-  /**
-   * A flood of calls must leave time for the entries that are waiting. Quick calls yield only after
-   * a full stride, so that many share a commit. Slow ones yield at the step's limit.
-   */
-  private boolean mustYield(int count) {
-    StepClock clock = context.step().clock();
-    return count % CALL_STRIDE == 0
-        ? clock.isPastTarget() || epoch.inboxes().hasWork()
-        : clock.isPastLimit(0);
   }
 
   private void handle(Mail item, long now) {
@@ -300,7 +288,9 @@ public final class Engine<S, M> {
     epoch.snapshots().participant().save();
     if (!store.isEmpty() || peers.isChanged()) {
       peers.save(store, epoch.machine());
+      long start = context.step().clock().elapsed();
       store.commit();
+      context.step().committedIn(context.step().clock().elapsed() - start);
       context.progress().blameStepOn(null); // The next process won't repeat what is committed.
       peers.committed();
       keyed.committed();

@@ -106,18 +106,18 @@ final class Epoch<S, M> {
    * call the application, so it has to happen on the engine's thread, and not during the load.
    */
   void beginStep(long now) {
-    boolean hasAnnounced = transactions.pause().endAnnouncement(now);
-    inboxes.beginStep(now);
+    boolean mayDeliverStored = transactions.pause().endAnnouncement(now) || !hasResumed;
     if (!hasResumed) {
       hasResumed = true;
       handshakes.advance(now);
-      transactions.deliveries().replay();
+      transactions.deliveries().resume();
       transactions.events().reportStart(transactions.userCode()::capture);
       local.membership().reportChange();
       snapshots.resume(now);
     }
-    if (hasAnnounced) {
-      inboxes.runDue(now); // The restored messages go before the calls that follow the restore.
+    if (mayDeliverStored) {
+      inboxes.runDue(
+          now); // The stored messages go before the calls that follow a start or restore.
     }
   }
 

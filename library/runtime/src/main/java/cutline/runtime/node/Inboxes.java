@@ -3,13 +3,11 @@ package cutline.runtime.node;
 import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.core.SnapshotId;
-import cutline.runtime.application.ApplicationInvoker;
 import cutline.runtime.application.Deliveries;
 import cutline.runtime.application.Pause;
 import cutline.runtime.application.Transactions;
 import cutline.runtime.channel.Handshakes;
 import cutline.runtime.channel.Mail;
-import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Session;
@@ -17,8 +15,8 @@ import cutline.runtime.channel.WireMessages;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.listener.Warning;
 import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.Turn;
 import cutline.runtime.snapshot.SnapshotProtocols;
-import cutline.runtime.time.StepClock;
 import cutline.runtime.wire.Entry;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,14 +27,11 @@ import java.util.Objects;
  * The receiving end of the channels. It holds the entries that have arrived until the process has
  * time for them, drops those that it already has, and passes each new one to its protocol.
  *
- * <p>Channels take turns, and each step handles a limited batch, so a backlog holds up neither
- * other channels nor calls. Nothing here is durable: the senders keep these entries until they are
+ * <p>Channels alternate, and all share one {@link Turn}, so a backlog holds up neither other
+ * channels nor calls. Nothing here is durable: the senders keep these entries until they are
  * acknowledged.
  */
 final class Inboxes {
-
-  /** A step that is out of time ends after a multiple of this many entries. */
-  private static final int STRIDE = 16;
 
   /**
    * The most entries in one step if the store is in memory. Its commits are cheap, so a large batch
@@ -54,18 +49,14 @@ final class Inboxes {
   private final PeerSet peers;
   private final Handshakes handshakes;
   private final Deliveries<?> deliveries;
-  private final ApplicationInvoker<?, ?> invoker;
   private final Pause pause;
   private final SnapshotProtocols<?, ?> snapshots;
 
-  /** The inboxes that aren't empty, in the order of their next turns. */
-  private final Deque<Inbox> turns = new ArrayDeque<>();
+  /** The inboxes that aren't empty, in the order in which they are served. */
+  private final Deque<Inbox> inboxes = new ArrayDeque<>();
 
-  /** How many more entries the current step may handle. */
-  private int budget;
-
-  /** How many steps have run out of time; see {@link #handleNext}. */
-  private int overdueSteps;
+  private final Turn turn;
+  private boolean wasStoredFirst;
 
   Inboxes(
       NodeContext<?, ?> context,
@@ -77,14 +68,10 @@ final class Inboxes {
     this.peers = peers;
     this.handshakes = handshakes;
     this.deliveries = transactions.deliveries();
-    this.invoker = transactions.invoker();
     this.pause = transactions.pause();
     this.snapshots = snapshots;
-  }
-
-  void beginStep(long now) {
-    int batch = context.store().waitsForDisk() ? Mailbox.BATCH : BATCH_IN_MEMORY;
-    budget = now < pause.earliestDelivery() ? 0 : batch;
+    this.turn =
+        new Turn(context.step(), context.store().waitsForDisk() ? Turn.BATCH : BATCH_IN_MEMORY);
   }
 
   /**
@@ -137,17 +124,17 @@ final class Inboxes {
   }
 
   private Inbox inbox(Peer peer, Session session) {
-    for (Inbox inbox : turns) {
+    for (Inbox inbox : inboxes) {
       if (inbox.session() == session) {
         return inbox;
       }
     }
-    turns.add(new Inbox(peer, session, new ArrayDeque<>()));
-    return turns.getLast();
+    inboxes.add(new Inbox(peer, session, new ArrayDeque<>()));
+    return inboxes.getLast();
   }
 
-  boolean hasWork() {
-    for (Inbox inbox : turns) {
+  private boolean hasWork() {
+    for (Inbox inbox : inboxes) {
       if (isReady(inbox)) {
         return true;
       }
@@ -175,7 +162,7 @@ final class Inboxes {
   /** Returns whether a peer's entries wait behind a message that its channel has no room for. */
   private boolean isStalled(Peer peer) {
     return deliveries.isBlocked(peer.name())
-        && turns.stream().anyMatch(inbox -> inbox.session() == peer.session() && !isReady(inbox));
+        && inboxes.stream().anyMatch(inbox -> inbox.session() == peer.session() && !isReady(inbox));
   }
 
   /**
@@ -190,31 +177,20 @@ final class Inboxes {
     return hasWork() ? Math.max(now, pause.earliestDelivery()) : NEVER;
   }
 
-  /** Handles entries until none is ready, or the step has done enough. */
+  /** Handles entries until none is ready, or their turn is over. */
   void runDue(long now) {
-    StepClock clock = context.step().clock();
-    // The limit counts from here, so that slow calls leave the entries their share of a step.
-    long start = budget > 0 ? clock.elapsed() : 0;
-    while (budget > 0 && !invoker.mustCommit() && handleNext()) {
-      budget--;
-      if (clock.isPastLimit(start)) {
-        overdueSteps++;
-        budget = 0;
-      } else if (budget % STRIDE == 0 && clock.isPastTarget()) {
-        budget = 0;
-      }
+    if (now >= pause.earliestDelivery()) {
+      turn.repeat(this::handleNext);
     }
   }
 
   /**
    * Handles one stored message or one entry from an inbox, and returns whether there was any. The
-   * two kinds alternate. With a slow handler, each step has time for only one, so {@link
-   * #overdueSteps} makes the steps alternate, too. Otherwise, one kind would starve.
+   * two kinds alternate, so that neither starves.
    */
   private boolean handleNext() {
-    return (budget + overdueSteps) % 2 == 0
-        ? deliverStored() || takeTurn()
-        : takeTurn() || deliverStored();
+    wasStoredFirst = !wasStoredFirst;
+    return wasStoredFirst ? deliverStored() || handleArrived() : handleArrived() || deliverStored();
   }
 
   private boolean deliverStored() {
@@ -225,16 +201,16 @@ final class Inboxes {
    * Handles one entry from the next inbox that is ready, and drops the inboxes of closed
    * connections.
    */
-  private boolean takeTurn() {
-    for (int left = turns.size(); left > 0; left--) {
-      Inbox inbox = turns.remove();
+  private boolean handleArrived() {
+    for (int left = inboxes.size(); left > 0; left--) {
+      Inbox inbox = inboxes.remove();
       if (!inbox.isConnected()) {
         inbox.entries().forEach(inbox.session()::handled);
       } else if (isReady(inbox)) {
         handleFirst(inbox);
         return true;
       } else {
-        turns.add(inbox);
+        inboxes.add(inbox);
       }
     }
     return false;
@@ -243,7 +219,7 @@ final class Inboxes {
   private void handleFirst(Inbox inbox) {
     Mail.Numbered first = inbox.entries().remove();
     if (!inbox.entries().isEmpty()) {
-      turns.add(inbox);
+      inboxes.add(inbox);
     }
     inbox.session().handled(first);
     handleEntry(inbox.peer(), first);

@@ -219,6 +219,25 @@ public final class NodeAccess<S, M> implements Sender<M> {
     transactions().timers().retry(key);
   }
 
+  /** Returns the keys of the clients' requests that are poison, each with the reason. */
+  public SortedMap<String, String> blockedRequests() {
+    return transactions().poison().requests();
+  }
+
+  /**
+   * Lets a blocked request run at its next repeat.
+   *
+   * @throws EngineRefusedException if there is no such request
+   */
+  public void releaseRequest(String key) {
+    transactions().poison().release(new ClientRequest(key));
+  }
+
+  /** Returns whether an attempt is running, or its answer is about to be delivered. */
+  public boolean hasRunningAttempts() {
+    return transactions().hasRunningAttempts();
+  }
+
   /**
    * Passes a client's request to the application, unless its key is known.
    *

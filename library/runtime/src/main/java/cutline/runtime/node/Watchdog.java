@@ -241,9 +241,9 @@ public final class Watchdog implements AutoCloseable {
                   culprit,
                   cause,
                   switch (activity.blame()) {
-                    case ClientRequest request -> "refuses its key";
-                    case Trigger trigger -> "blocks it, until you retry it or give it up";
-                    case Blame.Suspects suspects -> "tries them one at a time";
+                    case ClientRequest _ -> "refuses its key, until you release it";
+                    case Trigger _ -> "blocks it, until you retry it or give it up";
+                    case Blame.Suspects _ -> "tries them one at a time";
                   }));
     } catch (Store.StoreException e) {
       log.log(Level.ERROR, "%s can't block %s: %s".formatted(name, culprit, e.getMessage()));

@@ -1,14 +1,24 @@
 package cutline.runtime.process;
 
 import cutline.runtime.time.StepClock;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The step that a process is taking, or has taken last: its time, its clock and its thread. */
+/** The step that a process is taking, or has taken last: its time, its turns and its thread. */
 public final class Step {
+
+  /** The shortest {@link #turnLength}. */
+  public static final long MIN_TURN = Duration.ofMillis(10).toNanos();
+
+  /** The longest {@link #turnLength}. */
+  public static final long MAX_TURN = Duration.ofMillis(100).toNanos();
 
   private long now;
   private StepClock clock = StepClock.NONE;
   private volatile @Nullable Thread thread;
+  private long round;
+  private long turnLength = MIN_TURN;
+  private boolean mustCommit;
 
   Step(long now) {
     this.now = now;
@@ -27,6 +37,40 @@ public final class Step {
 
   public StepClock clock() {
     return clock;
+  }
+
+  /** Gives each kind of work a new {@link Turn}. A step does that again after a restore. */
+  public void beginRound() {
+    round++;
+    mustCommit = false;
+  }
+
+  long round() {
+    return round;
+  }
+
+  /**
+   * Returns how long a {@link Turn} lasts, in nanoseconds. If commits are slow, short turns would
+   * leave a busy process waiting for its store most of the time. So a turn lasts twice as long as
+   * the last commit, within limits.
+   */
+  long turnLength() {
+    return turnLength;
+  }
+
+  /** Reports how many nanoseconds a commit has taken. */
+  public void committedIn(long duration) {
+    turnLength = Math.clamp(2 * duration, MIN_TURN, MAX_TURN);
+  }
+
+  /** Ends all turns, so that the last transaction shares its commit with no later one. */
+  public void requireCommit() {
+    mustCommit = true;
+  }
+
+  /** Returns whether {@link #requireCommit} has ended this round's turns. */
+  public boolean mustCommit() {
+    return mustCommit;
   }
 
   public boolean isOnItsThread() {

@@ -117,7 +117,7 @@ public final class KeyedStateFetcher {
     if (context.topology().index(id.initiator()) < 0
         || Integer.toUnsignedLong(query.getMore()) >= PIECES_PER_QUERY
         || query.getAfter().length() > KeyedState.MAX_WHOLE_KEY_LENGTH) {
-      throw new MalformedException("an invalid request for keyed state");
+      throw new MalformedException("an invalid query for keyed state");
     }
     List<PeerQuery> earlier = unanswered.stream().filter(each -> each.peer() == peer).toList();
     if (earlier.size() >= context.config().limits().maxSnapshots()) {

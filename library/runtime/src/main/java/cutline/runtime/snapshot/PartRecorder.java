@@ -37,7 +37,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +49,7 @@ public final class PartRecorder<S, M> {
   private final NodeContext<S, M> context;
   private final UserCode<S, M> userCode;
   private final BooleanSupplier usesServices;
-  private final Consumer<SnapshotId> onDrop;
+  private final Runnable onDrop;
   private final SnapshotLimits limits;
   private final BufferedStore store;
 
@@ -117,7 +116,7 @@ public final class PartRecorder<S, M> {
       UserCode<S, M> userCode,
       List<String> added,
       BooleanSupplier usesServices,
-      Consumer<SnapshotId> onDrop) {
+      Runnable onDrop) {
     this.usesServices = usesServices;
     this.onDrop = onDrop;
     this.userCode = userCode;
@@ -284,7 +283,7 @@ public final class PartRecorder<S, M> {
     release(parts.remove(id));
     unsaved.remove(id);
     store.deletePrefix(PartKey.prefix(id));
-    onDrop.accept(id);
+    onDrop.run();
   }
 
   void markComplete(SnapshotId id, int tag) {

@@ -286,7 +286,7 @@ public final class RestoreProtocol implements Hellos.Restores {
     }
     if (successes.containsKey(requestId)) {
       throw new EngineRefusedException(
-          Kind.BUSY, "an earlier restore for request %s is in progress".formatted(requestId));
+          Kind.BUSY, "an earlier restore for request id %s is in progress".formatted(requestId));
     }
     if (state instanceof State.Wanted wanted) {
       if (wanted.requestId().equals(requestId) && wanted.snapshot().equals(snapshot)) {
@@ -482,7 +482,7 @@ public final class RestoreProtocol implements Hellos.Restores {
     // This check also limits the length of the id, because the id must fit into the frame of this
     // process's vote.
     if (!isAttemptOf(peer.name(), prepare.getAttempt())) {
-      throw new MalformedException("a restore request that didn't come from the coordinator");
+      throw new MalformedException("a restore's prepare that didn't come from the coordinator");
     }
     Attempt current = attempt(state);
     if (current != null && current.id().equals(prepare.getAttempt())) {

@@ -16,6 +16,7 @@ import cutline.runtime.ArrivedMessage;
 import cutline.runtime.SnapshotLimits;
 import cutline.runtime.application.CommittedEventReporter;
 import cutline.runtime.application.Deliveries;
+import cutline.runtime.application.PoisonRecords;
 import cutline.runtime.application.Transactions;
 import cutline.runtime.application.UserCode;
 import cutline.runtime.channel.Peer;
@@ -78,6 +79,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   private final SnapshotMachine<ArrivedMessage<M>> machine;
   private final PartRecorder<S, M> recorder;
   private final Deliveries<M> deliveries;
+  private final PoisonRecords poison;
   private final List<ReportFragment> ownReports = new ArrayList<>();
 
   /** When to give up on each unfinished snapshot that another process initiated, earliest first. */
@@ -121,8 +123,9 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             userCode,
             local.membership().added(),
             this::usesServices,
-            transactions.deliveries()::forget);
+            transactions.poison()::update);
     this.deliveries = transactions.deliveries();
+    this.poison = transactions.poison();
     if (pending != null && !pending.coordinator().equals(context.name())) {
       pin(pending.snapshot());
     }
@@ -130,6 +133,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
         .filter(id -> !machine.isFinished(id))
         .forEach(this::expectDecision);
     recorder.load(machine);
+    transactions.blockPoison(recorder::ids);
     cuts.update(recorder::useOfCut);
   }
 
@@ -266,6 +270,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     saved.recordingChanged(id);
     events.stateRecorded(id, state);
     deliveries.record(id, recorder::record);
+    poison.update();
     expectDecision(id);
   }
 

@@ -48,10 +48,7 @@ public enum StoreKey {
   /** The poison records of clients' requests that have crashed or hung a process, by key. */
   POISON_REQUEST("request note ", OnRestore.KEEP),
 
-  /**
-   * Copies of the poison records, for when a restore brings a timer or, by snapshot, a message
-   * back.
-   */
+  /** Copies of the poison records, by the snapshot whose restore could bring their causes back. */
   POISON_COPY("note copy ", OnRestore.KEEP),
 
   /**

@@ -8,12 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
 import com.google.protobuf.ByteString;
-import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.ReadThrottle;
 import cutline.runtime.channel.Session;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.network.Connection;
 import cutline.runtime.network.Transport;
+import cutline.runtime.process.Step;
+import cutline.runtime.process.Turn;
 import cutline.runtime.time.StepClock;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.Frame;
@@ -105,27 +106,27 @@ class BackPressureTest {
     Transport.Receiver receiver = b.endpoint.accepted(new Reading());
     receiver.received(hello(PlayedPeer.dials(b, "A").greeting()).toByteArray());
     b.step();
-    for (int number = 1; number <= 3 * Mailbox.BATCH; number++) {
+    for (int number = 1; number <= 3 * Turn.BATCH; number++) {
       receiver.received(coins(number, number, 1).toByteArray());
     }
     receiver.batchEnd();
     b.step();
-    assertThat(b.purse.capture().receivedFrom("A")).isEqualTo(Mailbox.BATCH);
+    assertThat(b.purse.capture().receivedFrom("A")).isEqualTo(Turn.BATCH);
     assertThat(b.engine.nextStep()).isEqualTo(b.now);
     AtomicInteger tasks = new AtomicInteger();
-    for (int i = 0; i < Mailbox.BATCH; i++) {
+    for (int i = 0; i < Turn.BATCH; i++) {
       b.engine.post(_ -> tasks.incrementAndGet());
     }
-    b.engine.step(b.now, new StepClock(() -> tasks.get() > 1_000 ? StepClock.TARGET + 1 : 0));
+    b.engine.step(b.now, new StepClock(() -> tasks.get() > 1_000 ? Step.MIN_TURN + 1 : 0));
     assertThat(b.purse.capture().receivedFrom("A"))
         .as("tasks leave time for entries")
-        .isEqualTo(2 * Mailbox.BATCH);
+        .isEqualTo(2 * Turn.BATCH);
     stepThroughAll(b);
-    assertThat(b.purse.capture().receivedFrom("A")).isEqualTo(3 * Mailbox.BATCH);
+    assertThat(b.purse.capture().receivedFrom("A")).isEqualTo(3 * Turn.BATCH);
   }
 
   private static void stepThroughAll(NodeUnderTest b) {
-    for (int entries = 0; entries <= LIMIT; entries += Mailbox.BATCH) {
+    for (int entries = 0; entries <= LIMIT; entries += Turn.BATCH) {
       b.step();
     }
   }

@@ -17,6 +17,7 @@ import cutline.runtime.listener.ProcessEvent;
 import cutline.runtime.listener.ProcessObserver;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
+import cutline.runtime.process.Step;
 import cutline.runtime.time.StepClock;
 import cutline.runtime.wire.Acknowledgement;
 import cutline.runtime.wire.Frame;
@@ -119,7 +120,7 @@ class BlockedChannelTest {
     start(true).step();
     assertThat(receipts).isEmpty();
     isBroken = false;
-    start(true).engine.step(0, new StepClock(() -> StepClock.TARGET + 1));
+    start(true).engine.step(0, new StepClock(() -> Step.MAX_TURN + 1));
 
     assertThat(receipts).hasSize(1);
     assertThat(receipts.getFirst().inFlight()).map(SnapshotId::number).hasSize(16).startsWith(2L);
@@ -131,7 +132,7 @@ class BlockedChannelTest {
     isBroken = false;
     NodeUnderTest later = start(false);
     later.now = 1;
-    later.engine.step(1, new StepClock(() -> StepClock.TARGET + 1));
+    later.engine.step(1, new StepClock(() -> delivered.size() / 16 * (Step.MIN_TURN + 1)));
     assertThat(delivered).hasSize(16);
     assertThat(later.engine.nextStep()).isOne();
 

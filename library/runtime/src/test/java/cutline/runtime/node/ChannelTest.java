@@ -14,7 +14,7 @@ import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Backoff;
 import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.wire.Entry;
@@ -38,7 +38,7 @@ class ChannelTest {
 
   private PlayedPeer reconnected(PlayedPeer before, String name, long received, long sent) {
     before.close();
-    a.step().after(Link.MIN_REDIAL_DELAY);
+    a.step().after(Backoff.MIN_PAUSE);
     PlayedPeer peer = PlayedPeer.accepts(a, name);
     return peer.says(hello(peer.greeting().setReceived(received).setSent(sent)));
   }
@@ -180,7 +180,7 @@ class ChannelTest {
   void aRequestForTooManyPiecesEndsTheConnection() {
     assertEndsTheConnection(
         entry(Entry.newBuilder().setNumber(2).setKeyedRequest(keyedRequest().setMore(8))),
-        "an invalid request for keyed state");
+        "an invalid query for keyed state");
   }
 
   @Test

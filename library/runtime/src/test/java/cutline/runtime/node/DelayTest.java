@@ -3,7 +3,7 @@ package cutline.runtime.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.runtime.NodeConfig;
-import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -100,7 +100,7 @@ class DelayTest {
     pay(100);
     b.close();
     a.step();
-    PlayedPeer again = PlayedPeer.connected(a.after(Link.MIN_REDIAL_DELAY), "B");
+    PlayedPeer again = PlayedPeer.connected(a.after(Backoff.MIN_PAUSE), "B");
     assertThat(again.numbers()).containsExactly(1L);
   }
 

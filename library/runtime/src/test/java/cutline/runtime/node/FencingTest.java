@@ -6,7 +6,7 @@ import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Backoff;
 import cutline.runtime.listener.Warning;
 import cutline.runtime.network.DialFailure;
 import cutline.runtime.wire.Refusal.Code;
@@ -123,7 +123,7 @@ class FencingTest extends HandshakeFixture {
   @Test
   void anAbandonedConnectionFencesNobody() {
     PlayedPeer c = PlayedPeer.accepts(b, "C");
-    b.after(Link.HELLO_TIMEOUT);
+    b.after(Backoff.MIN_TIMEOUT);
     assertThat(c.isClosed()).isTrue();
     c.says(refusal(Code.FENCED, "a later incarnation of B is known"));
     assertThat(b.request()).isEqualTo("confirmed");

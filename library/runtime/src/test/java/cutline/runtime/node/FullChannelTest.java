@@ -7,7 +7,7 @@ import cutline.core.Initiation;
 import cutline.core.Limits;
 import cutline.core.SnapshotId;
 import cutline.runtime.ChannelLimits;
-import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Backoff;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.wire.Entry;
 import cutline.runtime.wire.ReportFragment;
@@ -122,7 +122,7 @@ class FullChannelTest {
     b.says(acknowledgement(10));
     assertThat(b.entries()).hasSize(window + 10);
     b.close();
-    PlayedPeer again = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    PlayedPeer again = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     again.says(PlayedPeer.hello(again.greeting().setReceived(10)));
     assertThat(again.entries()).hasSize(window);
     for (long received = 11; received <= 1_000; received++) {

@@ -4,7 +4,7 @@ import static cutline.runtime.node.PlayedPeer.acknowledgement;
 import static cutline.runtime.node.PlayedPeer.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Backoff;
 import cutline.runtime.wire.Hello;
 import cutline.runtime.wire.Refusal;
 import cutline.runtime.wire.Refusal.Code;
@@ -44,6 +44,6 @@ abstract class HandshakeFixture {
 
   void leave(PlayedPeer peer) {
     peer.close();
-    b.step().after(2 * Link.MAX_REDIAL_DELAY);
+    b.step().after(2 * Backoff.SHORT_PAUSE);
   }
 }

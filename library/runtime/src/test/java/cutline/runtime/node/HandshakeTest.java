@@ -6,7 +6,7 @@ import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Backoff;
 import cutline.runtime.listener.Warning;
 import cutline.runtime.wire.Frame;
 import cutline.runtime.wire.Hello;
@@ -147,7 +147,7 @@ class HandshakeTest extends HandshakeFixture {
     for (int attempt = 0; attempt < 3; attempt++) {
       a(greetingOfA().setSystem("other"));
       PlayedPeer.accepts(b, "C").says(refusal(Code.OUTDATED, "we have received more"));
-      b.step().after(Link.MAX_REDIAL_DELAY);
+      b.step().after(Backoff.SHORT_PAUSE);
     }
     assertThat(b.told.warnings).hasSize(2).doesNotHaveDuplicates();
   }

@@ -166,9 +166,9 @@ class InvariantsTest extends RestoreScene {
     "snapshots.participant.recorder.parts.1.messages, -1, every message in flight",
     "snapshots.participant.givesUpAt, 0, has a deadline",
     "snapshots.initiator.undecided, 0, will decide",
-    "transactions.undelivered.queues, 0, has a message",
-    "transactions.undelivered.queues.0, 0, have queues",
-    "transactions.undelivered.lastPosition, -1, in order of arrival"
+    "transactions.deliveries.queues, 0, has a message",
+    "transactions.deliveries.queues.0, 0, have queues",
+    "transactions.deliveries.lastPosition, -1, in order of arrival"
   })
   void theExpensiveChecksFindHiddenDamage(String path, int change, String claim) throws Exception {
     b.close();

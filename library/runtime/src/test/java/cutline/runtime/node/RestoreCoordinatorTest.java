@@ -14,7 +14,7 @@ import cutline.core.SnapshotId;
 import cutline.core.SnapshotStatus;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Sender;
-import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Backoff;
 import cutline.runtime.listener.ProcessEvent;
 import cutline.runtime.listener.TaggedId;
 import cutline.runtime.node.Purse.Coins;
@@ -79,10 +79,10 @@ class RestoreCoordinatorTest extends RestoreScene {
   void successIsReportedWhenAllHaveFollowed() {
     restoreFirst();
     assertThat(a.access().epoch()).isOne();
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     b.says(helloOf(b, 1, ATTEMPT));
     assertThat(a.told.restoreEnds).isEmpty();
-    c = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "C");
+    c = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "C");
     c.says(helloOf(c, 1, ATTEMPT));
     assertThat(a.told.restoreEnds).containsExactly(new RestoreEnd("back", null));
     a.after(TIMEOUT);
@@ -106,7 +106,7 @@ class RestoreCoordinatorTest extends RestoreScene {
   @Test
   void fencedIncarnationsStayFencedInTheNewEpoch() {
     b.close();
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     b.says(hello(b.greeting().setIncarnation(2).setReceived(2).setSent(2)));
     restoreFirst();
     assertThat(a.access().epoch()).isOne();
@@ -225,7 +225,7 @@ class RestoreCoordinatorTest extends RestoreScene {
     c.arrive(vote(4, ATTEMPT, ""));
     assertThat(a.restore("another", FIRST, TIMEOUT)).hasValue(IN_PROGRESS);
     assertThat(a.restore("back", other, TIMEOUT))
-        .hasValue("an earlier restore for request back is in progress");
+        .hasValue("an earlier restore for request id back is in progress");
   }
 
   @Test
@@ -421,9 +421,9 @@ class RestoreCoordinatorTest extends RestoreScene {
   @Test
   void aRepeatedRequestIsKnownAfterTheRestoresOfOthers() {
     restoreFirst();
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     b.says(helloOf(b, 1, ATTEMPT), prepare(1, OF_B, 2, FIRST)).close();
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     b.says(helloOf(b, 2, OF_B));
     assertThat(a.access().epoch()).isEqualTo(2);
     assertThat(a.restore("back", FIRST, TIMEOUT.plusSeconds(1))).isEmpty();
@@ -436,9 +436,9 @@ class RestoreCoordinatorTest extends RestoreScene {
   @Test
   void successIsReportedEvenAfterAnotherRestore() {
     restoreFirst();
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     b.says(helloOf(b, 1, ATTEMPT), prepare(1, OF_B, 2, FIRST)).close();
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     b.says(helloOf(b, 2, OF_B));
     assertThat(a.access().epoch()).isEqualTo(2);
     assertThat(a.told.restoreEnds).isEmpty();
@@ -464,7 +464,7 @@ class RestoreCoordinatorTest extends RestoreScene {
       assertThat(a.restore("request " + number, FIRST, Duration.ZERO)).isEmpty();
     }
     a.restore("last", FIRST, TIMEOUT);
-    b = PlayedPeer.accepts(a.after(Link.MAX_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.after(Backoff.SHORT_PAUSE), "B");
     b.says(hello(b.greeting().setReceived(2).setSent(2)));
     assertThat(b.entries())
         .extracting(Entry::getContentCase)

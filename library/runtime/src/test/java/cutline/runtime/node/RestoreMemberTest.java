@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
-import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Backoff;
 import cutline.runtime.listener.PeerStatus;
 import cutline.runtime.listener.TaggedId;
 import cutline.runtime.wire.Hello;
@@ -48,10 +48,10 @@ class RestoreMemberTest extends RestoreScene {
   void aMemberThatHasFollowedReportsNoOutcome() {
     prepared();
     c.close();
-    c = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "C");
+    c = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "C");
     c.says(helloOf(c, 1, OF_B));
     assertThat(a.told.connections).containsOnlyOnce("B has gone");
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     c = PlayedPeer.accepts(a, "C");
     b.says(helloOf(b, 1, OF_B));
     c.says(helloOf(c, 1, OF_B));
@@ -65,7 +65,7 @@ class RestoreMemberTest extends RestoreScene {
     c.close();
     a.step();
     b.close();
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     b.says(helloOf(b, 1, OF_B));
     assertThat(a.access().epoch()).isOne();
     assertThat(a.told.connections)
@@ -76,7 +76,7 @@ class RestoreMemberTest extends RestoreScene {
   void theNewEpochMustBeTheOneAgreedOn() {
     prepared();
     c.close();
-    c = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "C");
+    c = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "C");
     c.says(helloOf(c, 2, OF_B));
     assertThat(a.access().epoch()).isZero();
     assertThat(a.access().restoring()).hasValue(FIRST);
@@ -114,7 +114,7 @@ class RestoreMemberTest extends RestoreScene {
     a.pay("B", 100);
     prepared();
     c.close();
-    c = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "C");
+    c = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "C");
     c.says(helloOf(c, 1, OF_B));
     assertThat(a.access().epoch()).isOne();
     assertThat(balance()).isEqualTo(1_005);
@@ -138,9 +138,9 @@ class RestoreMemberTest extends RestoreScene {
   void theLogsOfTheNewEpochStartOver() {
     prepared();
     b.close();
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     b.says(helloOf(b, 1, OF_B));
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     Hello said = b.helloHeard().orElseThrow();
     assertThat(said.getEpoch()).isOne();
     assertThat(said.getEpochAttempt()).isEqualTo(OF_B);
@@ -178,7 +178,7 @@ class RestoreMemberTest extends RestoreScene {
   void anAbortAfterTheDecisionChangesNothing() {
     prepared();
     c.close();
-    c = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "C");
+    c = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "C");
     c.arrive(helloOf(c, 1, OF_B));
     b.says(abort(4, OF_B));
     assertThat(a.access().epoch()).isOne();
@@ -244,7 +244,7 @@ class RestoreMemberTest extends RestoreScene {
     c.says(marker(5, id, 1), prepare(6, "C.1.2", 1, id));
     assertThat(votes(c).getLast().getReason()).isEmpty();
     b.close();
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     b.says(helloOf(b, 1, "C.1.2"));
     assertThat(a.access().epoch()).isOne();
     assertThat(a.access().restorable()).map(TaggedId::id).contains(id);
@@ -258,7 +258,7 @@ class RestoreMemberTest extends RestoreScene {
     b.says(marker(4, id, 0));
     assertThat(a.store.count("part B.1.1 ")).isNotZero();
     c.close();
-    c = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "C");
+    c = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "C");
     c.says(helloOf(c, 1, OF_B));
     assertThat(a.access().openSnapshots()).isEmpty();
     assertThat(a.store.count("part B.1.1 ") + a.store.count("recording ")).isZero();
@@ -294,7 +294,7 @@ class RestoreMemberTest extends RestoreScene {
     }
     assertThat(under.access().part(new SnapshotId("B", 1, 2))).isEmpty();
     c.close();
-    c = PlayedPeer.accepts(under.step().after(Link.MIN_REDIAL_DELAY), "C");
+    c = PlayedPeer.accepts(under.step().after(Backoff.MIN_PAUSE), "C");
     c.says(helloOf(c, 1, "C.1.1"));
     assertThat(under.access().epoch()).isOne();
     assertThat(under.told.restored).containsExactly(old);

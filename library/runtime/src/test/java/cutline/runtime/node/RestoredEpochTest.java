@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
-import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Backoff;
 import cutline.runtime.listener.ProcessEvent;
 import cutline.runtime.listener.TaggedId;
 import cutline.runtime.network.DialFailure;
@@ -62,7 +62,7 @@ class RestoredEpochTest extends RestoreScene {
   void anUnpreparedMemberRefusesTheDecision() {
     prepared();
     c.close();
-    c = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "C");
+    c = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "C");
     c.says(helloOf(c, 1, "B.1.2"));
     assertThat(a.access().epoch()).isZero();
     assertThat(a.access().restoring()).hasValue(FIRST);
@@ -78,7 +78,7 @@ class RestoredEpochTest extends RestoreScene {
   void theCoordinatorIsNotToldItsOwnDecision() {
     a.restore("back", FIRST, TIMEOUT);
     c.close();
-    c = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "C");
+    c = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "C");
     c.says(helloOf(c, 1, ATTEMPT));
     assertThat(a.access().epoch()).isZero();
   }
@@ -99,15 +99,15 @@ class RestoredEpochTest extends RestoreScene {
   void aPendingDialIsNotRepeated() {
     prepared();
     c.close();
-    a.step().after(Link.MIN_REDIAL_DELAY);
+    a.step().after(Backoff.MIN_PAUSE);
     Transport.Dialer pending = a.takeDial("C");
     b.close();
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     b.says(helloOf(b, 1, OF_B));
     assertThat(a.access().epoch()).isOne();
     assertThat(a.isDialing("C")).isFalse();
     pending.failed(DialFailure.of("nobody there"));
-    a.step().after(Link.MIN_REDIAL_DELAY);
+    a.step().after(Backoff.MIN_PAUSE);
     assertThat(a.isDialing("C")).isTrue();
   }
 
@@ -120,17 +120,17 @@ class RestoredEpochTest extends RestoreScene {
   void connectionsOfTheOldEpochAreClosed() {
     prepared();
     c.close();
-    c = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "C");
+    c = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "C");
     assertThat(c.helloHeard().orElseThrow().getEpoch()).isZero();
     b.close();
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     b.arrive(helloOf(b, 1, OF_B));
     c.arrive(helloOf(c, 1, OF_B));
     handleOneByOne();
     assertThat(a.access().epoch()).isOne();
     assertThat(c.isClosed()).isTrue();
     assertThat(a.told.connections).containsOnlyOnce("C is there");
-    PlayedPeer again = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "C");
+    PlayedPeer again = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "C");
     assertThat(again.helloHeard().orElseThrow().getEpoch()).isOne();
   }
 
@@ -138,9 +138,9 @@ class RestoredEpochTest extends RestoreScene {
   void aRefusalOfAnOldConnectionStopsNobody() {
     prepared();
     c.close();
-    c = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "C");
+    c = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "C");
     b.close();
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     b.arrive(helloOf(b, 1, OF_B));
     c.arrive(PlayedPeer.refusal(Refusal.Code.FENCED, "too old"));
     handleOneByOne();
@@ -151,7 +151,7 @@ class RestoredEpochTest extends RestoreScene {
   @Test
   void theSameSnapshotCanBeRestoredTwice() {
     restoreFirst();
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     c = PlayedPeer.accepts(a, "C");
     b.says(helloOf(b, 1, ATTEMPT), coins(1, 1, 50));
     c.says(helloOf(c, 1, ATTEMPT));
@@ -174,7 +174,7 @@ class RestoredEpochTest extends RestoreScene {
     a.restore("back", FIRST, TIMEOUT);
     b.says(vote(5, ATTEMPT, ""));
     c.says(vote(6, ATTEMPT, ""));
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     c = PlayedPeer.accepts(a, "C");
     b.says(helloOf(b, 1, ATTEMPT));
     c.says(helloOf(c, 1, ATTEMPT));
@@ -271,7 +271,7 @@ class RestoredEpochTest extends RestoreScene {
     b.says(vote(6, ATTEMPT, ""));
     c.says(vote(6, ATTEMPT, ""));
 
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     assertThat(b.helloHeard().orElseThrow().getCompleteList()).containsExactly(complete(FIRST));
   }
 
@@ -284,7 +284,7 @@ class RestoredEpochTest extends RestoreScene {
     b.says(vote(4, ATTEMPT, ""));
     c.says(vote(5, ATTEMPT, ""));
 
-    b = PlayedPeer.accepts(a.step().after(Link.MIN_REDIAL_DELAY), "B");
+    b = PlayedPeer.accepts(a.step().after(Backoff.MIN_PAUSE), "B");
     b.says(helloOf(b, 1, ATTEMPT));
     assertThat(a.access().restorable()).map(TaggedId::id).containsExactly(FIRST);
     c = PlayedPeer.accepts(a, "C");

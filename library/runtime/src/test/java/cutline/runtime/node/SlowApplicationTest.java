@@ -3,7 +3,7 @@ package cutline.runtime.node;
 import static cutline.runtime.node.PlayedPeer.coins;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Backoff;
 import cutline.runtime.time.StepClock;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class SlowApplicationTest {
   }
 
   @Test
-  void anOverdueStepEndsAfterOneMessageAndOneTask() {
+  void aSlowMessageEndsOnlyItsOwnTurn() {
     PlayedPeer a = PlayedPeer.connected(b, "A");
     PlayedPeer.connected(b, "C");
     AtomicInteger tasks = new AtomicInteger();
@@ -36,7 +36,7 @@ class SlowApplicationTest {
 
     slowStep();
     assertThat(received()).isEqualTo(1);
-    assertThat(tasks).hasValue(1);
+    assertThat(tasks).hasValue(2);
 
     slowStep();
     assertThat(received()).as("with all peers connected, there is no rest").isEqualTo(2);
@@ -51,9 +51,9 @@ class SlowApplicationTest {
     PlayedPeer.connected(b, "A");
     assertThat(b.access().isConnected("A")).isTrue();
     assertThat(received()).isEqualTo(1);
-    assertThat(b.engine.nextStep()).isEqualTo(b.now + 2 * Link.MAX_REDIAL_DELAY);
+    assertThat(b.engine.nextStep()).isEqualTo(b.now + 2 * Backoff.SHORT_PAUSE);
 
-    b.after(2 * Link.MAX_REDIAL_DELAY);
+    b.after(2 * Backoff.SHORT_PAUSE);
     assertThat(received()).isEqualTo(2);
   }
 }

@@ -6,7 +6,7 @@ import static cutline.runtime.node.PlayedPeer.hello;
 import static cutline.runtime.node.PlayedPeer.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Backoff;
 import cutline.runtime.channel.LogDigest;
 import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.listener.PeerStatus;
@@ -60,7 +60,7 @@ class StaleStoreTest extends HandshakeFixture {
       assertThat(c.isClosed()).isTrue();
       assertThat(b.pay("C", 5).orElseThrow())
           .startsWith("this process was started without its latest state: ");
-      b.step().after(Link.MAX_REDIAL_DELAY);
+      b.step().after(Backoff.SHORT_PAUSE);
       assertThat(b.isDialing("C")).isFalse();
       assertThat(b.access().peers()).noneMatch(PeerStatus::isConnected);
       agreed(greetingOfA());

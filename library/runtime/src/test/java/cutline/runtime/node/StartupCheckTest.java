@@ -9,7 +9,7 @@ import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeConfig.Probes;
-import cutline.runtime.channel.Link;
+import cutline.runtime.channel.Backoff;
 import cutline.runtime.network.DialFailure;
 import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Batch;
@@ -77,7 +77,7 @@ class StartupCheckTest {
   }
 
   private NodeUnderTest soon() {
-    return b.step().after(Link.MAX_REDIAL_DELAY);
+    return b.step().after(Backoff.SHORT_PAUSE);
   }
 
   @ParameterizedTest
@@ -96,7 +96,7 @@ class StartupCheckTest {
     start(store);
     answers("A", hello -> hello.setNonce(77));
     PlayedPeer.accepts(b, "C");
-    assertThat(b.after(Link.HELLO_TIMEOUT - 1).request()).isEqualTo("waiting");
+    assertThat(b.after(Backoff.MIN_TIMEOUT - 1).request()).isEqualTo("waiting");
     assertThat(b.after(1).request()).isEqualTo("confirmed");
   }
 

@@ -8,9 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cutline.core.SnapshotId;
 import cutline.runtime.NodeConfig;
-import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.listener.ProcessEvent;
+import cutline.runtime.process.Step;
+import cutline.runtime.process.Turn;
 import cutline.runtime.time.StepClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,13 +129,13 @@ class StepOrderTest {
   @Test
   void aStepRunsMoreTasksWhileItHasTime() {
     AtomicInteger done = new AtomicInteger();
-    for (int i = 0; i < 2 * Mailbox.BATCH; i++) {
+    for (int i = 0; i < 2 * Turn.BATCH; i++) {
       a.engine.post(_ -> done.incrementAndGet());
     }
-    a.engine.step(a.now, new StepClock(() -> StepClock.TARGET + 1));
-    assertThat(done.getAndSet(0)).isEqualTo(256);
+    a.engine.step(a.now, new StepClock(() -> done.get() * Step.MIN_TURN / 100));
+    assertThat(done.getAndSet(0)).isEqualTo(101);
     a.engine.step(a.now, StepClock.NONE);
-    assertThat(done).hasValue(Mailbox.BATCH);
+    assertThat(done).hasValue(Turn.BATCH);
   }
 
   @Test

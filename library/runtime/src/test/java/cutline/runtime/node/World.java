@@ -13,7 +13,6 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.Sender;
 import cutline.runtime.channel.Mail;
-import cutline.runtime.channel.Mailbox;
 import cutline.runtime.channel.Outbox;
 import cutline.runtime.channel.SequenceSet;
 import cutline.runtime.channel.Session;
@@ -25,6 +24,7 @@ import cutline.runtime.network.Transport;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
 import cutline.runtime.process.SnapshotIds;
+import cutline.runtime.process.Turn;
 import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.saved.SavedProcess;
 import cutline.runtime.store.Store;
@@ -443,7 +443,7 @@ public final class World {
       if (host.epoch() != host.epoch) {
         assertBeginning(host);
       }
-      for (int more = Outbox.WINDOW / Mailbox.BATCH;
+      for (int more = Outbox.WINDOW / Turn.BATCH;
           more > 0 && host.engine().nextStep() <= now;
           more--) {
         Steps.take(host.engine(), now, List.of()); // A step handles only one batch of entries.

@@ -47,6 +47,11 @@ public final class CallAdmission {
     stopReason.compareAndSet(null, reason);
   }
 
+  /** Returns whether {@link #stop} has been called. Thread-safe. */
+  public boolean isStopped() {
+    return stopReason.get() != null;
+  }
+
   /** Returns the refusal after {@link #stop}; otherwise, {@code null}. Thread-safe. */
   public @Nullable EngineRefusedException ifStopped() {
     return refusal(Kind.STOPPED, stopReason.get());
