@@ -6,6 +6,7 @@ import cutline.bank.config.BranchesFile;
 import cutline.bank.config.ConfigurationException;
 import cutline.bank.controller.ControllerException;
 import cutline.bank.controller.ControllerSettings;
+import cutline.bank.controller.ControllerSettings.Waits;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
@@ -76,7 +77,7 @@ public final class ControllerCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "30s",
       description =
-          "How long to wait for branches (default: ${DEFAULT-VALUE}, but no limit for those that haven't started yet).")
+          "How long to wait for branches (default: ${DEFAULT-VALUE}, but no limit while they are starting or connecting).")
   private Duration timeout = Duration.ZERO;
 
   @Option(
@@ -143,9 +144,9 @@ public final class ControllerCommand implements Callable<Integer> {
                 TrafficSettings.irregular(every, delay, maxAmount, chosen))
             .withOrder(protocol.order());
     BankDefinition bank = from == null ? listed : startFrom(from, listed);
-    boolean waitsForStart = !spec.commandLine().getParseResult().hasMatchedOption("--timeout");
-    ControllerSettings options =
-        new ControllerSettings(count, interval, timeout, chosen, waitsForStart);
+    boolean hasTimeout = spec.commandLine().getParseResult().hasMatchedOption("--timeout");
+    Waits waits = hasTimeout ? Waits.NO_LONGER : Waits.FOR_START;
+    ControllerSettings options = new ControllerSettings(count, interval, timeout, chosen, waits);
     try (Publisher publisher = new Publisher()) {
       return new ControllerRunner(System.out, System.err, json, new RunningBanks(), publisher)
           .run(bank, tls.directory(), options, interrupts);

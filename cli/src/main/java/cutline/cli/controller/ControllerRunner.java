@@ -42,6 +42,9 @@ public final class ControllerRunner implements ControllerListener {
   /** How long to wait for branches before hinting at the reason why they don't answer. */
   private static final Duration HINT_DELAY = Duration.ofSeconds(3);
 
+  /** Without a terminal, how often to say how far the branches have connected. */
+  private static final Duration CONNECTING_INTERVAL = Duration.ofSeconds(5);
+
   /** What a command does with the bank besides printing its snapshots. */
   public interface Listener {
 
@@ -66,6 +69,7 @@ public final class ControllerRunner implements ControllerListener {
   private Set<String> lastWaiting = Set.of();
   private final Ticker ticker;
   private long hintAt;
+  private long connectingLineAt = Long.MIN_VALUE;
   private Function<List<String>, Optional<String>> hint = _ -> Optional.empty();
   private Function<ControllerException, Optional<String>> overdueHint = _ -> Optional.empty();
   private final SnapshotTally tally = new SnapshotTally();
@@ -179,6 +183,7 @@ public final class ControllerRunner implements ControllerListener {
   @Override
   public void running(BankDefinition bank, boolean attached) {
     progress.close();
+    progress = newProgress();
     int branches = bank.members().size();
     isRunning = true;
     lastWaiting = Set.of();
@@ -191,6 +196,17 @@ public final class ControllerRunner implements ControllerListener {
     if (banks != null) {
       banks.add(bank.address(), err::println);
       err.flush();
+    }
+  }
+
+  @Override
+  public void connecting(int connections, int pairs) {
+    if (isTerminal) {
+      progress.show("connections between branches", connections, pairs);
+    } else if (ticker.nanos() >= connectingLineAt) {
+      connectingLineAt = ticker.nanos() + CONNECTING_INTERVAL.toNanos();
+      printLine(
+          "waiting for the branches to connect: %d of %d pairs".formatted(connections, pairs));
     }
   }
 
@@ -207,6 +223,7 @@ public final class ControllerRunner implements ControllerListener {
 
   @Override
   public SnapshotProgress taking() {
+    progress.close();
     progress = newProgress();
     return (_, arrived, all, awaited) -> {
       printWaiting(awaited);

@@ -2,6 +2,7 @@ package cutline.cli.demo;
 
 import cutline.bank.config.BankDefinition;
 import cutline.bank.controller.ControllerSettings;
+import cutline.bank.controller.ControllerSettings.Waits;
 import cutline.bank.domain.DurationRange;
 import cutline.bank.domain.TrafficSettings;
 import cutline.cli.command.Interrupts;
@@ -200,7 +201,8 @@ public final class DemoCommand implements Callable<Integer> {
           .run(
               bank.definition(),
               bank.tls(),
-              new ControllerSettings(count == null ? 5 : count, INTERVAL, TIMEOUT, chosen),
+              new ControllerSettings(
+                  count == null ? 5 : count, INTERVAL, TIMEOUT, chosen, Waits.FOR_PROGRESS),
               interrupts);
     }
   }

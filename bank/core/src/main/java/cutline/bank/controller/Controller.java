@@ -6,6 +6,7 @@ import cutline.bank.config.BankDefinition;
 import cutline.bank.config.Durations;
 import cutline.bank.config.Member;
 import cutline.bank.controller.ControllerException.Kind;
+import cutline.bank.controller.ControllerSettings.Waits;
 import cutline.bank.domain.BankSnapshot;
 import cutline.bank.protocol.BankRequests;
 import cutline.bank.wire.Inquiry;
@@ -111,10 +112,40 @@ public final class Controller implements AutoCloseable {
     Duration pause = untilMoneyMoves();
     for (int number = 1; count == null || number <= count; number++) {
       connections.pause(ticker.nanos() + pause.toNanos(), (_, _) -> false);
+      if (number == 1 && settings.waits() != Waits.NO_LONGER) {
+        awaitConnections();
+      }
       // B6: InitSnapshot goes to one branch. The branches then run the algorithm (B7, B8).
       BankSnapshot decided = taker.take(chooseInitiator(), listener.taking());
       listener.snapshot(decided.snapshot().isComplete() ? retrieve(decided) : decided);
       pause = settings.interval();
+    }
+  }
+
+  /**
+   * Waits while the branches are connecting to each other, which can take longer than a snapshot
+   * may. If they make no progress, the snapshot fails, and says what is missing.
+   */
+  private void awaitConnections() throws InterruptedException {
+    Reachability reachability = new Reachability(bank.names());
+    Wait wait = new Wait();
+    while (true) {
+      connections.ask(
+          bank.names(),
+          SnapshotTaker.INQUIRY,
+          (branch, reply) -> {
+            if (reachability.showsProgress(branch, reply)) {
+              wait.progressed();
+            }
+            return reachability.heard(branch, reply, ticker.nanos());
+          },
+          settings.timeout());
+      if (!reachability.isConnecting() || ticker.nanos() >= wait.deadline) {
+        return;
+      }
+      listener.connecting(reachability.connections(), reachability.pairs());
+      long pause = SnapshotTaker.inquiryInterval(bank.names().size()).toNanos();
+      connections.pause(ticker.nanos() + pause, (_, _) -> false);
     }
   }
 
@@ -143,7 +174,7 @@ public final class Controller implements AutoCloseable {
    */
   private BankSnapshot retrieve(BankSnapshot decided) throws InterruptedException {
     SnapshotRetrieval retrieval = new SnapshotRetrieval(decided);
-    BankSnapshot retrieved = retrieval.run(connections, shortTimeout());
+    BankSnapshot retrieved = retrieval.run(connections, ticker, shortTimeout());
     if (!retrieval.missing().isEmpty()) {
       listener.notRetrieved(retrieved, retrieval.missing());
     }
@@ -246,7 +277,9 @@ public final class Controller implements AutoCloseable {
             requests,
             (branch, reply) -> {
               refusal(branch, reply).ifPresent(refusals::add);
-              statuses.put(branch, reply.getStatus());
+              if (statuses.put(branch, reply.getStatus()) == null) {
+                wait.progressed();
+              }
               return reply.hasStatus() || reply.hasRefused();
             },
             wait::deadline,
@@ -261,20 +294,26 @@ public final class Controller implements AutoCloseable {
   }
 
   /**
-   * A wait for the branches' answers. With {@link ControllerSettings#waitsForStart}, the timeout
-   * runs only once something listens at every address. So the user can take any time to start a
-   * branch, but a failure that waiting won't fix, such as a wrong certificate, still ends the wait.
+   * A wait for the branches' answers. With {@link Waits#FOR_START}, the timeout runs only once
+   * something listens at every address. So the user can take any time to start a branch, but a
+   * failure that waiting won't fix, such as a wrong certificate, still ends the wait.
    */
   private final class Wait {
     private long deadline = ticker.nanos() + settings.timeout().toNanos();
     private long overdueAt = deadline;
 
     long deadline() {
-      if (settings.waitsForStart()
+      if (settings.waits() == Waits.FOR_START
           && connections.unanswered().stream().anyMatch(connections::isAbsent)) {
-        deadline = ticker.nanos() + settings.timeout().toNanos();
+        progressed();
       }
       return deadline;
+    }
+
+    void progressed() {
+      if (settings.waits() != Waits.NO_LONGER) {
+        deadline = ticker.nanos() + settings.timeout().toNanos();
+      }
     }
 
     void report(List<String> missing) {

@@ -18,6 +18,9 @@ public interface ControllerListener {
   /** {@code attached} is true if the bank was already running when this controller connected. */
   default void running(BankDefinition bank, boolean attached) {}
 
+  /** Called repeatedly while the first snapshot waits for the branches to connect to each other. */
+  default void connecting(int connections, int pairs) {}
+
   /**
    * Called when a snapshot starts. Returns a listener for the snapshot's progress, or {@code null}
    * if none is needed.

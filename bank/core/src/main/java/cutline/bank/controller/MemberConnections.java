@@ -80,8 +80,13 @@ final class MemberConnections implements AutoCloseable {
       throws InterruptedException {
     request(branches, requests);
     List<String> missing = await(handler, deadline, periodic);
-    links.values().forEach(link -> link.unanswered = null);
+    forgetRequests();
     return missing;
+  }
+
+  /** Stops repeating the unanswered requests. */
+  void forgetRequests() {
+    links.values().forEach(link -> link.unanswered = null);
   }
 
   void request(List<String> branches, Function<String, Request> requests) {

@@ -4,6 +4,7 @@ import cutline.bank.wire.Peer;
 import cutline.bank.wire.Reply;
 import cutline.bank.wire.Status;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +18,11 @@ final class Reachability {
 
   private record Answer(Status status, long at) {}
 
+  /** How far a member has come with its start-up check and its connections. */
+  private record Stage(String member, int awaited, int connected) {}
+
   private final List<String> members;
+  private final Set<Stage> stages = new HashSet<>();
   private final Map<String, Answer> answers = new HashMap<>();
 
   Reachability(List<String> members) {
@@ -35,6 +40,33 @@ final class Reachability {
       answers.put(member, new Answer(reply.getStatus(), now));
     }
     return isPresent(reply);
+  }
+
+  /** Returns whether a reply shows a member at a stage at which it hasn't been before. */
+  boolean showsProgress(String member, Reply reply) {
+    int awaited = Math.clamp(reply.getStatus().getAwaited(), 0, members.size());
+    return stages.add(new Stage(member, awaited, connected(reply.getStatus())));
+  }
+
+  private int connected(Status status) {
+    long connected = status.getPeersList().stream().filter(Peer::getConnected).count();
+    return Math.clamp(connected, 0, members.size() - 1);
+  }
+
+  int pairs() {
+    return members.size() * (members.size() - 1) / 2;
+  }
+
+  /** Returns about how many pairs are connected. Each counts once both members have said so. */
+  int connections() {
+    return answers.values().stream().mapToInt(answer -> connected(answer.status())).sum() / 2;
+  }
+
+  /** Returns whether connections are missing, and no member is stale, which would be for good. */
+  boolean isConnecting() {
+    return missingConnections().isPresent()
+        && answers.values().stream()
+            .noneMatch(each -> each.status().getCheck() == Status.Check.STALE);
   }
 
   List<String> silentSince(long time) {

@@ -14,6 +14,7 @@ import cutline.core.SnapshotResult;
 import cutline.runtime.encoding.Fragments;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.time.Ticker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -48,12 +49,21 @@ final class SnapshotRetrieval {
   }
 
   /** Returns the branches' own parts, with the initiator's copy for each {@link #missing} part. */
-  BankSnapshot run(MemberConnections connections, Duration timeout) throws InterruptedException {
+  BankSnapshot run(MemberConnections connections, Ticker ticker, Duration timeout)
+      throws InterruptedException {
     Request request =
         Request.newBuilder()
             .setRetrieveSnapshot(RetrieveSnapshot.newBuilder().setSnapshot(id))
             .build();
-    connections.ask(missing(), request, this::handle, timeout);
+    // A large bank on a busy machine answers one by one, so we wait as long as parts keep coming.
+    connections.request(missing(), _ -> request);
+    int before;
+    do {
+      before = missing.size();
+      long deadline = ticker.nanos() + timeout.toNanos();
+      connections.await(this::handle, () -> deadline, MemberConnections.PeriodicAction.NONE);
+    } while (missing.size() < before);
+    connections.forgetRequests();
     return new BankSnapshot(
         new SnapshotResult<>(
             copy.id(), copy.initiator(), copy.status(), null, states, channels, copy.markers()),

@@ -40,8 +40,6 @@ final class SnapshotTaker {
   /** Extra time for an answer, on top of the branches' own timeouts. */
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(2);
 
-  private static final Duration INQUIRY_INTERVAL = Duration.ofMillis(100);
-
   /**
    * The longest time that an initiator can make its caller wait: a timeout of one day, plus three
    * transfer delays of one day each.
@@ -71,6 +69,11 @@ final class SnapshotTaker {
     this.ticker = ticker;
     this.clock = clock;
     this.nonce = nonce;
+  }
+
+  /** Returns how often to ask all members for their status, without slowing a large bank down. */
+  static Duration inquiryInterval(int members) {
+    return Duration.ofMillis(Math.clamp(25L * members, 100, 1_000));
   }
 
   private static final class InitiatorReplies {
@@ -136,7 +139,7 @@ final class SnapshotTaker {
         progress == null
             ? MemberConnections.PeriodicAction.NONE
             : new MemberConnections.PeriodicAction(
-                INQUIRY_INTERVAL,
+                inquiryInterval(members.size()),
                 _ -> {
                   if (answers.id == null) {
                     progress.unanswered();

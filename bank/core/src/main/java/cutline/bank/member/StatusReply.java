@@ -39,6 +39,7 @@ final class StatusReply {
                   case PROBING, CONNECTING -> Status.Check.WAITING;
                   case STALE -> Status.Check.STALE;
                 })
+            .setAwaited(access.awaitedPeers().size())
             .setNonFifo(BankRequests.isNonFifo(bank.order()));
     if (inquiry.getMembers()) {
       status.addAllMembers(BankRequests.members(bank));

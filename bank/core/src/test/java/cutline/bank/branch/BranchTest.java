@@ -119,6 +119,7 @@ class BranchTest {
                 .setTotal(4_001)
                 .setBalance(2_001)
                 .setCheck(Status.Check.WAITING)
+                .setAwaited(1)
                 .addPeers(Peer.newBuilder().setName("B"))
                 .build());
     assertThat(asker.ask(init()).getStatus()).isEqualTo(ready);

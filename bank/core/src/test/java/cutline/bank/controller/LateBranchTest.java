@@ -50,7 +50,9 @@ class LateBranchTest {
         };
     Ticker real = Ticker.system();
     Ticker ticker = () -> skipped.get() + real.nanos();
-    var settings = new ControllerSettings(0, Duration.ZERO, Duration.ofMinutes(50), 1, true);
+    var settings =
+        new ControllerSettings(
+            0, Duration.ZERO, Duration.ofMinutes(50), 1, ControllerSettings.Waits.FOR_START);
     try (Controller controller =
         new Controller(bank, settings, late, ticker, InstantSource.system(), 1, listener)) {
       controller.initBranches();

@@ -277,12 +277,7 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
   }
 
   private String restart(String branch) throws Refusal, InterruptedException {
-    try {
-      return Objects.requireNonNull(processes).restart(branch, paused);
-    } finally {
-      // An earlier command may have started the branch, which has missed any pause or resume since.
-      pause(paused);
-    }
+    return Objects.requireNonNull(processes).restart(branch, paused);
   }
 
   /**

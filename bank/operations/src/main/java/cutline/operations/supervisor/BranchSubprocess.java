@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -86,14 +85,11 @@ public final class BranchSubprocess implements AutoCloseable {
     return name;
   }
 
-  public int awaitPort(Duration timeout) throws UnavailableException, InterruptedException {
+  public int awaitPort() throws UnavailableException, InterruptedException {
     try {
-      return port.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      return port.get();
     } catch (ExecutionException e) {
       throw new UnavailableException("branch %s stopped: %s".formatted(name, lastLine.join()));
-    } catch (TimeoutException e) {
-      throw new UnavailableException(
-          "branch %s did not start within %d s".formatted(name, timeout.toSeconds()));
     }
   }
 

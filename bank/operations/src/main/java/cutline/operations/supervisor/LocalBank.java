@@ -9,6 +9,7 @@ import cutline.bank.controller.Controller;
 import cutline.bank.controller.ControllerException;
 import cutline.bank.controller.ControllerListener;
 import cutline.bank.controller.ControllerSettings;
+import cutline.bank.controller.ControllerSettings.Waits;
 import cutline.bank.member.Role;
 import cutline.netty.CertificateAuthority;
 import cutline.operations.RunningBanks;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class LocalBank implements BankConnector, AutoCloseable {
 
   private static final String LOOPBACK = "127.0.0.1";
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
   private static final int CERTIFICATE_DAYS = 90;
 
   private record Absence(String why, long since) {}
@@ -149,7 +150,7 @@ public final class LocalBank implements BankConnector, AutoCloseable {
     try (Controller controller =
         new Controller(
             bank,
-            new ControllerSettings(0, Duration.ZERO, START_TIMEOUT, 0),
+            new ControllerSettings(0, Duration.ZERO, ANSWER_TIMEOUT, 0, Waits.FOR_PROGRESS),
             network.transport(bank.address().sockets()),
             Ticker.system(),
             Clock.systemUTC(),
@@ -199,11 +200,11 @@ public final class LocalBank implements BankConnector, AutoCloseable {
   }
 
   /**
-   * Waits until the branch accepts connections. Until then, a restarted branch is still listed as
-   * absent.
+   * Waits until the branch accepts connections, or has stopped. That has no time limit, because a
+   * start on a busy machine can take minutes. Until then, a restarted branch is listed as absent.
    */
   public void awaitStart(String branch) throws UnavailableException, InterruptedException {
-    process(branch).awaitPort(START_TIMEOUT);
+    process(branch).awaitPort();
     Absence absence = absences.remove(branch);
     if (absence != null) {
       lastAbsences.put(branch, Duration.ofNanos(System.nanoTime() - absence.since()));

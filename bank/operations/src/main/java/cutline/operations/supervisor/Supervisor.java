@@ -54,14 +54,11 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
 
   @Override
   public String restart(String branch, boolean isPaused) throws Refusal, InterruptedException {
-    boolean isAlive = local.isAlive(branch);
-    if (isAlive && !local.absent().containsKey(branch)) {
+    if (local.isAlive(branch)) {
       throw new Refusal(branch + " is running");
     }
     try {
-      if (!isAlive) { // Otherwise, the branch is already starting.
-        local.start(branch, isPaused);
-      }
+      local.start(branch, isPaused);
       local.awaitStart(branch);
     } catch (IOException | UnavailableException e) {
       throw new Refusal("%s cannot be started: %s".formatted(branch, e.getMessage()));

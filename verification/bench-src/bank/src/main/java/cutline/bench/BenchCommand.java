@@ -45,6 +45,10 @@ public final class BenchCommand implements Callable<Integer> {
               "a new bank's start, memory and first snapshots, and those of a new floor",
               ColdStart::measure),
           new Benchmark(
+              List.of("many"),
+              "how long new banks of 4, 20 and 40 branches take until their first snapshot",
+              ManyBranches::measure),
+          new Benchmark(
               List.of("transfers"),
               "transfers per second, in memory or synced to disk, and the effect of snapshots",
               TransferRates::measure),

@@ -52,7 +52,7 @@ final class MeasuredBank implements AutoCloseable {
       }
       List<Member> members = new ArrayList<>();
       for (BranchSubprocess process : processes) {
-        members.add(new Member(process.name(), "127.0.0.1", process.awaitPort(TIMEOUT)));
+        members.add(new Member(process.name(), "127.0.0.1", process.awaitPort()));
       }
       BankDefinition bank =
           BankDefinition.ofBranches(SHARE * branches, members, traffic)
