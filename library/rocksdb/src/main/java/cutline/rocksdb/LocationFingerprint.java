@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The <i>fingerprint</i>, which is recorded while the store is open, and so counts after a
  *       crash. A copy may then be from the same run, and {@code cp} overwrites files without
  *       changing their birth times. Only their change times show that, so the fingerprint can't
- *       survive {@code chmod}.
+ *       survive {@code chmod}. It changes at each start and when the store is closed, so a copy
+ *       with an earlier fingerprint counts as moved, however it is put back.
  * </ul>
  *
  * <p>An operator can overrule a refusal by creating the file {@code TRUST-<code>} or {@code
@@ -45,8 +46,9 @@ final class LocationFingerprint {
   private static final long MAX_WRITE_SKEW = 10;
 
   private final Path directory;
+  private final boolean isUnix;
   private final boolean hasBirthTimes;
-  private final String fingerprint;
+  private String fingerprint;
 
   /** The records that show that the store hasn't moved. */
   private final List<String> proofs;
@@ -58,25 +60,46 @@ final class LocationFingerprint {
   /** Examines the files. Call this before RocksDB opens them. */
   LocationFingerprint(Path directory) throws IOException {
     this.directory = directory.toAbsolutePath();
-    boolean isUnix = directory.getFileSystem().supportedFileAttributeViews().contains("unix");
+    isUnix = directory.getFileSystem().supportedFileAttributeViews().contains("unix");
     hasBirthTimes = !isUnix || hasBirthTimes(directory);
+    fingerprint = fingerprint(hasBirthTimes);
+    // Version 0.1.0 recorded no birth time.
+    proofs =
+        isUnix && wasPutBack(directory.resolve(EndMark.NAME))
+            ? List.of(stamp())
+            : List.of(stamp(), fingerprint, fingerprint(false));
 
-    // Copying the format file gives it a new change time. But rsync skips that file, because its
-    // content never changes. It does replace the end mark, which then has a new birth time, and
-    // perhaps a new inode number. Version 0.1.0 recorded no birth time.
+    trustFile = operatorFile("TRUST");
+    acceptLossFile = operatorFile("ACCEPT-LOSS");
+    isLossAccepted = Files.exists(acceptLossFile);
+  }
+
+  /**
+   * Copying the format file gives it a new change time. But rsync skips that file if the copy is
+   * from the same run. It does replace the end mark, which then has a new birth time, and perhaps a
+   * new inode number.
+   */
+  private String fingerprint(boolean withBirthTime) throws IOException {
     Path format = directory.resolve(StoreDirectory.FORMAT);
     Path end = directory.resolve(EndMark.NAME);
     String withoutBirth =
         isUnix
             ? changeTime(format) + " " + Files.getAttribute(end, "unix:ino")
             : birthTime(format).toString();
-    fingerprint = hasBirthTimes ? withoutBirth + " " + birthTime(end) : withoutBirth;
-    proofs =
-        isUnix && wasPutBack(end) ? List.of(stamp()) : List.of(stamp(), fingerprint, withoutBirth);
+    return withBirthTime ? withoutBirth + " " + birthTime(end) : withoutBirth;
+  }
 
-    trustFile = operatorFile("TRUST");
-    acceptLossFile = operatorFile("ACCEPT-LOSS");
-    isLossAccepted = Files.exists(acceptLossFile);
+  /**
+   * Changes the fingerprint, and so voids the one in every copy that was made so far. Otherwise,
+   * {@code rsync --inplace} could put back such a copy without changing anything that we look at.
+   */
+  void renewFingerprint() throws IOException {
+    renew(StoreDirectory.FORMAT);
+    fingerprint = fingerprint(hasBirthTimes);
+  }
+
+  private void renew(String file) throws IOException {
+    StoreDirectory.replace(directory, file, Files.readString(directory.resolve(file)));
   }
 
   /**
@@ -190,7 +213,7 @@ final class LocationFingerprint {
    * a file that is no longer needed. If a copy with that file were put back, it would be trusted.
    */
   void renewStamp() throws IOException {
-    StoreDirectory.replace(directory, CURRENT, Files.readString(directory.resolve(CURRENT)));
+    renew(CURRENT);
     deleteOperatorFiles();
   }
 

@@ -162,10 +162,13 @@ public final class RocksDbStore implements Store {
    * Finds out whether the store has moved, and records the answer, including any decision by an
    * operator.
    */
-  private void checkLocation(Consumer<String> report) throws RocksDBException, StoreException {
+  private void checkLocation(Consumer<String> report)
+      throws IOException, RocksDBException, StoreException {
     byte[] recorded = database.get(LOCATION_KEY);
     isAtRecordedLocation =
         location.isAtRecordedLocation(recorded, database.getLatestSequenceNumber() > 0, report);
+    // A crash before the next write leaves a store that counts as moved, which is safe.
+    location.renewFingerprint();
     if (!Arrays.equals(recorded, location.record(isAtRecordedLocation))) {
       write(writes -> writes.put(LOCATION_KEY, location.record(isAtRecordedLocation)));
     }
@@ -315,7 +318,8 @@ public final class RocksDbStore implements Store {
       if (!Arrays.equals(database.get(LOCATION_KEY), location.record(false))) {
         write(writes -> writes.put(LOCATION_KEY, location.lastRecord()));
       }
-    } catch (RocksDBException | StoreException e) {
+      location.renewFingerprint();
+    } catch (IOException | RocksDBException | StoreException e) {
       // Nothing is lost: the next start finds the store as it would after a crash.
     }
   }

@@ -27,6 +27,19 @@ class LocationFingerprintTest {
   private static final String OVERWRITE =
       "for f in A/*; do [ -e copy/${f#*/} ] || rm $f; done; cp -a copy/* A";
 
+  /**
+   * What {@code rsync -r --inplace --delete} does: it preserves no times, and skips a file that has
+   * the same modification time.
+   */
+  private static final String RSYNC_IN_PLACE =
+      """
+      for f in A/*; do [ -e copy/${f#*/} ] || rm $f; done
+      for f in copy/*; do
+        to=A/${f#*/}
+        if [ ! -e $to ] || [ $f -nt $to ] || [ $f -ot $to ] || ! cmp -s $f $to; then cat $f >$to; fi
+      done
+      """;
+
   @TempDir Path temp;
 
   private final History history = new History();
@@ -57,6 +70,16 @@ class LocationFingerprintTest {
     try (RocksDbStore store = open()) {
       store.recordLocation();
     }
+  }
+
+  /** Opens the store, and then leaves its files as a crash would. */
+  private void crash() throws Exception {
+    try (var _ = open()) {
+      // A directory in the draft's place keeps closing from replacing a file. The rest is undone.
+      shell("cp -a A crashed; mkdir A/" + StoreDirectory.DRAFT);
+    }
+    shell("for f in crashed/*.log crashed/CUTLINE.end; do cat $f >A/${f#*/}; done");
+    shell("rm -r crashed A/" + StoreDirectory.DRAFT);
   }
 
   private void shell(String command) throws Exception {
@@ -125,11 +148,9 @@ class LocationFingerprintTest {
   @CsvSource({"true, true", "chmod 755 A, true", "chmod -R g+rwX A, false"})
   void aCrashedStoreHasMovedOnlyIfItsFilesWereTouched(String command, boolean isInPlace)
       throws Exception {
-    try (RocksDbStore store = open()) {
-      store.recordLocation();
-      shell("cp -a A crashed");
-    }
-    shell("for f in crashed/*.log crashed/CUTLINE.end; do cat $f >A/${f#*/}; done; " + command);
+    recordLocation();
+    crash();
+    shell(command);
     assertThat(isAtRecordedLocation()).isEqualTo(isInPlace);
   }
 
@@ -162,7 +183,27 @@ class LocationFingerprintTest {
     assertThat(isAtRecordedLocation()).isTrue();
   }
 
-  /** The second command does what {@code rsync -r --inplace --delete} does. */
+  @Test
+  void aCopyOfAnOpenStoreHasMovedEvenIfItOverwritesTheOriginal() throws Exception {
+    try (RocksDbStore store = open()) {
+      store.recordLocation();
+      shell("cp -a A copy");
+      new History("lost").commit(store, 1_000);
+    }
+    shell(RSYNC_IN_PLACE);
+    assertThat(isAtRecordedLocation()).isFalse();
+  }
+
+  @Test
+  void aCopyOfACrashedStoreHasMovedOnceTheOriginalHasRunAgain() throws Exception {
+    recordLocation();
+    crash();
+    shell("cp -a A copy");
+    crash();
+    shell(RSYNC_IN_PLACE);
+    assertThat(isAtRecordedLocation()).isFalse();
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
