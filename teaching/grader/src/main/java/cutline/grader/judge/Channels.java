@@ -62,10 +62,7 @@ final class Channels {
     if (!isOrdered && !hasPlaces) {
       return Optional.empty();
     }
-    List<String> senders =
-        Stream.concat(part.peers.stream(), Stream.of(part.branch))
-            .limit(part.entries.size())
-            .toList();
+    List<String> senders = part.entries.size() > part.peers.size() ? part.branches : part.peers;
     List<List<String>> possible =
         orders.computeIfAbsent(
             part.branch, _ -> isOrdered ? List.of(senders) : permutations(senders));
@@ -75,7 +72,10 @@ final class Channels {
       return misfit(part, possible.getFirst());
     }
     orders.put(part.branch, fitting);
-    hasOwnOrder |= !fitting.contains(part.peers);
+    hasOwnOrder |=
+        fitting.stream()
+            .map(order -> order.stream().filter(part.peers::contains).toList())
+            .noneMatch(part.peers::equals);
     return Optional.empty();
   }
 

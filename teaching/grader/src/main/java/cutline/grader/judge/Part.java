@@ -65,6 +65,9 @@ final class Part {
   /** Everything that the branch sent and received, in order. */
   final List<Event> history;
 
+  /** All branches, in the order of {@code InitBranch}. */
+  final List<String> branches;
+
   /** The other branches, in the order of {@code InitBranch}. */
   final List<String> peers;
 
@@ -123,11 +126,8 @@ final class Part {
         markersFrom.values().stream()
             .reduce(positions(Kind.INIT_SNAPSHOT).findFirst().orElse(never), Math::min);
     List<String> order = has(start) ? message(start).content().names() : branches;
-    this.peers =
-        branches.stream()
-            .filter(each -> !each.equals(branch))
-            .sorted(Comparator.comparingInt(order::indexOf))
-            .toList();
+    this.branches = branches.stream().sorted(Comparator.comparingInt(order::indexOf)).toList();
+    this.peers = this.branches.stream().filter(each -> !each.equals(branch)).toList();
     this.opening = has(start) ? message(start).value() : 0;
     this.balance = has(end) ? message(end).content().balance() : 0;
     for (int index : IntStream.range(0, never).filter(each -> message(each).isMoney()).toArray()) {

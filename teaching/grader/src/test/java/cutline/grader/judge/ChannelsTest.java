@@ -26,6 +26,38 @@ class ChannelsTest {
     assertThat(faults(3, 40, 0)).hasSize(1);
   }
 
+  /**
+   * Returns a bank in which $40 is in flight from C to B, and each branch has a place for itself.
+   */
+  private RoundResult withOwnPlace(long... channelsOfB) {
+    return bank.snapshot(1, bank.pay("C", "B", 40))
+        .returned("A", 1, 1_000, 0, 0, 0)
+        .returned("B", 1, 1_000, channelsOfB)
+        .returned("C", 1, 960, 0, 0, 0)
+        .result(Round.LATE);
+  }
+
+  @Test
+  void aPlaceForTheBranchItselfIsNoOtherOrder() {
+    RoundResult result = withOwnPlace(0, 0, 40);
+    assertThat(result.audit.exact()).isOne();
+    assertThat(result.notes).isEmpty();
+  }
+
+  @Test
+  void aPlaceForTheBranchItselfDoesNotShiftTheBlame() {
+    assertThat(withOwnPlace(0, 10, 30).faults)
+        .extracting(Fault::sentence)
+        .containsExactly(
+            "B returned $10 for the channel from B in snapshot 1, but $0 was in flight there");
+  }
+
+  @Test
+  void anotherOrderGetsANote() {
+    assertThat(faults(1, 0, 40)).isEmpty();
+    assertThat(bank.result(Round.LATE).notes).singleElement().asString().contains("the order");
+  }
+
   @Test
   void aHandoutCanFixTheOrder() {
     bank.orderedChannels = true;
