@@ -8,6 +8,7 @@ import cutline.grader.traffic.Round;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -93,17 +94,19 @@ final class Grader {
     if (!hasStarted && settings.takesInterval()) {
       attempts.add(settings.withoutInterval());
     }
-    List<RoundResult> results = new ArrayList<>();
+    RoundResult result = null;
     for (Settings attempt : attempts) {
       try (RoundRun run = new RoundRun(round, attempt, sandbox)) {
-        results.add(run.run(fileEnd, minInterval, separatesMessages));
+        RoundResult next = run.run(fileEnd, minInterval, separatesMessages);
+        String how = attempt.equals(settings) ? "on a second try" : "without the interval";
+        result = result == null ? next : result.then(how, next);
         if (!run.isFalseStart()) {
           hasStarted = true;
           settings = attempt;
-          return results.getLast();
+          break;
         }
       }
     }
-    return results.getFirst();
+    return Objects.requireNonNull(result);
   }
 }

@@ -11,6 +11,7 @@ import cutline.grader.traffic.Traffic;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Recognizes banks that seem to fail only because Cutline can't run them, or can't read their
@@ -23,16 +24,49 @@ final class Gradability {
 
   private Gradability() {}
 
+  /**
+   * A program that didn't start.
+   *
+   * @param error what happened, with the end of the program's output
+   */
+  record FalseStart(String program, String error, String advice) {
+
+    /** Adds the error of a later attempt, unless it differs only in its branch or its port. */
+    FalseStart then(String how, FalseStart later) {
+      return withoutBranch(error).contains(withoutBranch(later.error))
+          ? this
+          : new FalseStart(program, "%s; %s, %s".formatted(error, how, later.error), later.advice);
+    }
+
+    private static String withoutBranch(String error) {
+      return error.replaceAll("branch\\d|\\d{4,}", "") + ";";
+    }
+
+    String reason() {
+      return "%s can't be started (%s); %s".formatted(program, error, advice);
+    }
+  }
+
   /** Returns why the bank can't be graded, given the {@code faults} that it seems to have. */
   static Optional<String> reason(
       Round round, Audit audit, List<Program> programs, List<Fault> faults) {
     Traffic traffic = audit.snapshots.traffic;
     if (traffic.sent(Kind.INIT_BRANCH).isEmpty()) {
       return unreadable(traffic, "InitBranch", MAX_UNKNOWN, _ -> true)
-          .or(() -> notStarted(programs, faults));
+          .or(() -> falseStart(programs, faults).map(FalseStart::reason));
     }
     if (faults.isEmpty()) {
       return Optional.empty();
+    }
+    String output =
+        programs.stream()
+            .filter(each -> each.name().equals(CONTROLLER))
+            .map(Program::output)
+            .collect(Collectors.joining());
+    Optional<String> doubt = new Decoding(round, audit.snapshots, output).doubt();
+    if (doubt.isPresent()) {
+      return doubt.map(
+          "Cutline may have misread its messages; compare %s with Cutline's bank.proto"::formatted);
     }
     if (traffic.usesPorts() && audit.exact() == 0) {
       return Optional.of(
@@ -66,11 +100,13 @@ final class Gradability {
   /**
    * A bank that stops before its first {@code InitBranch} has shown nothing that could be marked.
    */
-  private static Optional<String> notStarted(List<Program> programs, List<Fault> faults) {
+  static Optional<FalseStart> falseStart(List<Program> programs, List<Fault> faults) {
     for (Fault fault : faults) {
       String advice =
           switch (fault.mistake()) {
-            case ENDED -> "check that the program builds, exists and is executable";
+            case ENDED ->
+                "check that the program builds, exists and is executable, or pass its command with "
+                    + (fault.program().equals(CONTROLLER) ? "--controller" : "--branch");
             case NOT_LISTENING -> "check that it listens on {port}, or try a longer --timeout";
             default -> null;
           };
@@ -78,11 +114,10 @@ final class Gradability {
         if (advice != null && program.name().equals(fault.program())) {
           String output = String.join(" ", program.lastLines());
           return Optional.of(
-              "%s can't be started (%s); %s"
-                  .formatted(
-                      program.name(),
-                      fault.sentence() + (output.isEmpty() ? "" : ": " + output),
-                      requireNonNullElse(program.defect(), advice)));
+              new FalseStart(
+                  program.name(),
+                  fault.sentence() + (output.isEmpty() ? "" : ": " + output),
+                  requireNonNullElse(program.defect(), advice)));
         }
       }
     }

@@ -3,6 +3,7 @@ package cutline.grader.judge;
 import static cutline.grader.traffic.Route.CONTROLLER;
 import static cutline.trace.EventText.dollars;
 
+import cutline.grader.judge.Gradability.FalseStart;
 import cutline.grader.traffic.BankMessage.Kind;
 import cutline.grader.traffic.Occurrence;
 import cutline.grader.traffic.Program;
@@ -38,7 +39,10 @@ public final class RoundResult {
   final List<String> notes = new ArrayList<>();
 
   /** Why the bank can't be graded in any round, if it can't. */
-  final Optional<String> ungradable;
+  Optional<String> ungradable;
+
+  /** Why the branches didn't start, if they didn't. */
+  private Optional<FalseStart> falseStart;
 
   /** Why the bank crashed or got stuck, if it did. */
   Optional<Fault> stop;
@@ -87,6 +91,9 @@ public final class RoundResult {
     this.hasBacklog = standstill.hasBacklog() && (round.isDisturbed() || !faults.isEmpty());
     this.hasStopped = stop.isPresent() || standstill.hasEnded() || hasBacklog;
     this.ungradable = Gradability.reason(round, audit, programs, faults);
+    this.falseStart =
+        Gradability.falseStart(programs, faults)
+            .filter(_ -> programs.stream().noneMatch(each -> each.name().equals(CONTROLLER)));
     // A timeout can explain why a bank got stuck, but not why it miscounted.
     boolean isExcused =
         round.isDisturbed()
@@ -112,6 +119,21 @@ public final class RoundResult {
 
   private long answerTimeout() {
     return Math.max(MIN_ANSWER_TIMEOUT, timeout.toMillis() / 3);
+  }
+
+  /**
+   * Returns the result that counts after another attempt to start the branches. If that has failed
+   * too, we can't know which error matters, so the result has both.
+   *
+   * @param how what was different in that attempt
+   */
+  public RoundResult then(String how, RoundResult later) {
+    if (falseStart.isEmpty() || later.falseStart.isEmpty()) {
+      return later;
+    }
+    falseStart = Optional.of(falseStart.get().then(how, later.falseStart.get()));
+    ungradable = falseStart.map(FalseStart::reason);
+    return this;
   }
 
   /** Withdraws this round's faults, because a delay of ours may have caused them. */

@@ -7,6 +7,7 @@ import com.google.protobuf.UnknownFieldSet.Field;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,30 +19,50 @@ import org.jspecify.annotations.Nullable;
  * @param balance the balance in a {@code ReturnSnapshot}, in dollars
  * @param channels the {@code channel_state} of a {@code ReturnSnapshot}
  * @param names the branches in an {@code InitBranch}
+ * @param fit whether these values are all that the message's bytes can mean
  */
 public record BankMessage(
-    Kind kind, long value, long balance, List<Long> channels, List<String> names) {
+    Kind kind, long value, long balance, List<Long> channels, List<String> names, Fit fit) {
+
+  /** The highest field number of a message that we report although we don't know its fields. */
+  private static final int MAX_FIELD = 5;
+
+  /** Text that can't be an amount or an id, because its only digits are in names of branches. */
+  private static final Pattern NAME = Pattern.compile("(?:branch\\d|[\\p{Print}&&\\D])*+");
+
+  /** How well a message's bytes fit bank.proto. */
+  public enum Fit {
+    CLEAR,
+    /** Its {@code channel_state} may be packed amounts, but also text or a message, for example. */
+    AMBIGUOUS,
+    /** It has a field that is neither a name nor a field of bank.proto with the right type. */
+    UNKNOWN
+  }
 
   /** The fields of {@code BranchMessage}. */
   public enum Kind {
-    INIT_BRANCH(1),
-    TRANSFER(2),
-    INIT_SNAPSHOT(3),
-    MARKER(4),
-    RETRIEVE_SNAPSHOT(5),
-    RETURN_SNAPSHOT(6);
+    INIT_BRANCH(1, "InitBranch"),
+    TRANSFER(2, "Transfer"),
+    INIT_SNAPSHOT(3, "InitSnapshot"),
+    MARKER(4, "Marker"),
+    RETRIEVE_SNAPSHOT(5, "RetrieveSnapshot"),
+    RETURN_SNAPSHOT(6, "ReturnSnapshot");
+
+    /** The message's name in bank.proto. */
+    public final String title;
 
     /** The byte with which a {@code BranchMessage} of this kind starts. */
     public final int tag;
 
-    Kind(int field) {
+    Kind(int field, String title) {
+      this.title = title;
       this.tag = field << 3 | 2;
     }
   }
 
   /** Creates a message that contains only one number. */
   public BankMessage(Kind kind, long value) {
-    this(kind, value, 0, List.of(), List.of());
+    this(kind, value, 0, List.of(), List.of(), Fit.CLEAR);
   }
 
   /** Returns {@code null} if {@code body} can't be a message of this kind. */
@@ -60,15 +81,21 @@ public record BankMessage(
 
   private static @Nullable BankMessage oneNumber(Kind kind, UnknownFieldSet fields) {
     List<Long> numbers = new ArrayList<>();
-    int names = 0;
+    int texts = 0;
+    boolean isKnown = true;
+    boolean isPlain = true;
     for (Field field : fields.asMap().values()) {
-      if (field.getVarintList().isEmpty() && field.getLengthDelimitedList().isEmpty()) {
-        return null;
-      }
       numbers.addAll(field.getVarintList());
-      names += field.getLengthDelimitedList().size();
+      texts += field.getLengthDelimitedList().size();
+      isKnown &= isNumber(field) || isName(field);
+      isPlain &= !field.getVarintList().isEmpty() || !field.getLengthDelimitedList().isEmpty();
     }
-    return numbers.size() > 1 || names > 2 ? null : new BankMessage(kind, number(numbers));
+    // Stray bytes, such as those of a greeting, can look like fields with high numbers.
+    if (!hasLowNumbers(fields) && (!isPlain || numbers.size() > 1 || texts > 2)) {
+      return null;
+    }
+    Fit fit = isKnown && numbers.size() <= 1 ? Fit.CLEAR : Fit.UNKNOWN;
+    return new BankMessage(kind, number(numbers), 0, List.of(), List.of(), fit);
   }
 
   private static @Nullable BankMessage initBranch(UnknownFieldSet fields) throws IOException {
@@ -83,7 +110,11 @@ public record BankMessage(
       names.add(name.getLast().toStringUtf8());
     }
     long balance = number(fields.getField(1).getVarintList());
-    return names.isEmpty() ? null : new BankMessage(Kind.INIT_BRANCH, balance, 0, List.of(), names);
+    Fit fit =
+        isNumber(fields.getField(1)) && hasOnlyNamesAfter(2, fields) ? Fit.CLEAR : Fit.UNKNOWN;
+    return names.isEmpty()
+        ? null
+        : new BankMessage(Kind.INIT_BRANCH, balance, 0, List.of(), names, fit);
   }
 
   private static @Nullable BankMessage returnSnapshot(UnknownFieldSet fields) throws IOException {
@@ -92,16 +123,67 @@ public record BankMessage(
       return null;
     }
     UnknownFieldSet part = UnknownFieldSet.parseFrom(parts.getFirst());
+    Field state = part.getField(3);
+    List<ByteString> packed = state.getLengthDelimitedList();
+    boolean isKnown =
+        hasOnlyNamesAfter(1, fields)
+            && isNumber(part.getField(1))
+            && isNumber(part.getField(2))
+            && (isNumber(state) || (packed.size() == 1 && size(state) == 1))
+            && hasOnlyNamesAfter(3, part);
     List<Long> channels = new ArrayList<>();
-    part.getField(3).getVarintList().forEach(amount -> channels.add((long) amount.intValue()));
-    for (ByteString packed : part.getField(3).getLengthDelimitedList()) {
-      for (CodedInputStream in = packed.newCodedInput(); !in.isAtEnd(); ) {
+    state.getVarintList().forEach(amount -> channels.add((long) amount.intValue()));
+    try {
+      for (CodedInputStream in = ByteString.copyFrom(packed).newCodedInput(); !in.isAtEnd(); ) {
         channels.add((long) in.readInt32());
       }
+    } catch (IOException e) {
+      isKnown = false;
     }
+    Fit fit = packed.stream().anyMatch(BankMessage::isAmbiguous) ? Fit.AMBIGUOUS : Fit.CLEAR;
     long id = number(part.getField(1).getVarintList());
     long balance = number(part.getField(2).getVarintList());
-    return new BankMessage(Kind.RETURN_SNAPSHOT, id, balance, channels, List.of());
+    return new BankMessage(
+        Kind.RETURN_SNAPSHOT, id, balance, channels, List.of(), isKnown ? fit : Fit.UNKNOWN);
+  }
+
+  /** Whether packed amounts may also be numbers of a fixed width, text, or a message. */
+  private static boolean isAmbiguous(ByteString bytes) {
+    try {
+      return bytes.size() % Integer.BYTES == 0
+          || (bytes.isValidUtf8() && bytes.toStringUtf8().matches("[\\s\\P{Cntrl}]*"))
+          || hasLowNumbers(UnknownFieldSet.parseFrom(bytes));
+    } catch (IOException e) {
+      return false; // It isn't a message either.
+    }
+  }
+
+  private static boolean hasLowNumbers(UnknownFieldSet fields) {
+    return fields.asMap().keySet().stream().allMatch(number -> number <= MAX_FIELD);
+  }
+
+  private static boolean hasOnlyNamesAfter(int last, UnknownFieldSet fields) {
+    return fields.asMap().entrySet().stream()
+        .allMatch(field -> field.getKey() <= last || isName(field.getValue()));
+  }
+
+  private static boolean isNumber(Field field) {
+    return field.getVarintList().size() == size(field);
+  }
+
+  private static boolean isName(Field field) {
+    return field.getLengthDelimitedList().stream()
+            .filter(text -> NAME.matcher(text.toStringUtf8()).matches())
+            .count()
+        == size(field);
+  }
+
+  private static int size(Field field) {
+    return field.getVarintList().size()
+        + field.getLengthDelimitedList().size()
+        + field.getFixed32List().size()
+        + field.getFixed64List().size()
+        + field.getGroupList().size();
   }
 
   /**

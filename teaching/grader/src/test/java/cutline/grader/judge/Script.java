@@ -39,9 +39,13 @@ final class Script {
 
   /** Each branch opens with $1,000. */
   Script(String... branches) {
+    this(new BankMessage(Kind.INIT_BRANCH, 1_000), branches);
+  }
+
+  Script(BankMessage init, String... branches) {
     this.branches = List.of(branches);
     for (String branch : branches) {
-      arrive(send(CONTROLLER, branch, new BankMessage(Kind.INIT_BRANCH, 1_000)));
+      arrive(send(CONTROLLER, branch, init));
     }
   }
 
@@ -107,7 +111,13 @@ final class Script {
         send(
             branch,
             CONTROLLER,
-            new BankMessage(Kind.RETURN_SNAPSHOT, snapshot, balance, entries, List.of())));
+            new BankMessage(
+                Kind.RETURN_SNAPSHOT,
+                snapshot,
+                balance,
+                entries,
+                List.of(),
+                BankMessage.Fit.CLEAR)));
   }
 
   /** Judges the bank a moment after its last step. */
