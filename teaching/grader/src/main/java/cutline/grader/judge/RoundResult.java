@@ -91,6 +91,7 @@ public final class RoundResult {
     this.hasBacklog = standstill.hasBacklog() && (round.isDisturbed() || !faults.isEmpty());
     this.hasStopped = stop.isPresent() || standstill.hasEnded() || hasBacklog;
     this.ungradable = Gradability.reason(round, audit, programs, faults);
+    isOutputChecked &= ungradable.isEmpty();
     this.falseStart =
         Gradability.falseStart(programs, faults)
             .filter(_ -> programs.stream().noneMatch(each -> each.name().equals(CONTROLLER)));

@@ -30,7 +30,7 @@ class GradabilityTest {
   private static final String B = "branch2";
 
   /** A bank with its own bank.proto. In each of two snapshots, money is in flight from B to A. */
-  private static final class Bank {
+  static final class Bank {
     IntFunction<Object> opening = dollars -> dollars;
     IntFunction<ByteString> transfer = dollars -> fields(dollars, B);
     IntFunction<ByteString> marker = id -> fields(id, B);
@@ -154,6 +154,7 @@ class GradabilityTest {
   void aBankIsNotBlamedForMessagesThatWeMayHaveMisread(Bank bank) {
     RoundResult result = bank.run();
     assertThat(result.faults).isEmpty();
+    assertThat(result.isOutputChecked).isFalse();
     assertThat(result.ungradable).get().asString().contains("bank.proto");
   }
 
@@ -163,7 +164,10 @@ class GradabilityTest {
         bank("recorded twice", bank -> bank.recorded = 2 * bank.amount),
         bank(
             "an amount that looks like text",
-            bank -> bank.channel = _ -> packed(bank.recorded = '7')),
+            bank -> {
+              bank.recorded = '7';
+              bank.channel = n -> n == 0 ? List.of() : packed(n);
+            }),
         bank(
             "with a name, and a silent controller",
             bank -> {
