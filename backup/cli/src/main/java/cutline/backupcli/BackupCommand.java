@@ -93,7 +93,7 @@ final class BackupCommand implements Runnable {
               names = "--keep",
               paramLabel = "N",
               description =
-                  "Afterwards, delete the backups in DIR that the new one replaces, until N are left.")
+                  "Afterwards, delete the backups in DIR that the new one replaces, until N complete ones are left.")
           @Nullable Integer keep,
       @Option(
               names = "--metrics",
@@ -111,6 +111,13 @@ final class BackupCommand implements Runnable {
     } catch (BackupException e) {
       out.printAborted(e);
       writeMetrics(metrics, to, false, out);
+      if (keep != null && e.incompleteBackup().isPresent()) {
+        try { // Otherwise, a backup that is incomplete every night would fill the disk.
+          deleteOld(new Backup(e.incompleteBackup().get()), keep, out);
+        } catch (BackupException undeleted) {
+          out.progress(String.valueOf(undeleted.getMessage()));
+        }
+      }
       throw e;
     }
     out.print(
@@ -118,9 +125,10 @@ final class BackupCommand implements Runnable {
         backup.manifest());
     writeMetrics(metrics, to, true, out);
     if (keep != null) {
-      backup.keep(keep).forEach(old -> out.progress("Deleted " + old.directory()));
+      deleteOld(backup, keep, out);
       List<Backup> all = Backup.list(to);
       int spared = 0;
+      int incomplete = 0;
       for (Backup each : all) {
         if (each.isMisdated()) {
           spared++;
@@ -129,13 +137,27 @@ final class BackupCommand implements Runnable {
           out.progress(
               "Spared %s, the last backup before %s. Delete it when you no longer need those records. A group's further losses spare nothing: to keep another backup, rename it."
                   .formatted(each.directory(), String.join(", and before ", each.laterLosses())));
+        } else if (isIncomplete(each)) {
+          incomplete++;
         }
       }
-      if (all.size() > keep + spared) {
+      if (all.size() - spared - Math.min(incomplete, keep - 1) > keep) {
         out.progress(
             "%s still has %d backups: --keep deletes only signed ones that the new one replaces (see docs/backup/reference.md)."
                 .formatted(to, all.size()));
       }
+    }
+  }
+
+  private static void deleteOld(Backup newest, int keep, BackupOutput out) throws BackupException {
+    newest.keep(keep).forEach(old -> out.progress("Deleted " + old.directory()));
+  }
+
+  private static boolean isIncomplete(Backup backup) {
+    try {
+      return !backup.manifest().isComplete();
+    } catch (BackupException e) {
+      return false; // A damaged backup is never deleted, so it counts among the leftovers.
     }
   }
 

@@ -145,6 +145,23 @@ class NightlyScriptsIT {
   }
 
   @Test
+  void incompleteBackupsPushOutOnlyEachOther() throws Exception {
+    Prerequisite.program("restic", "restic");
+    server.execute("CREATE EXTENSION hstore");
+    take("");
+    String complete = shell("ls backups").strip();
+    shell("echo secret >password; restic init; copy-off-site backups");
+
+    server.execute("ALTER EXTENSION hstore ADD TABLE sale");
+    for (int i = 0; i < 2; i++) {
+      shell("! cutline-backup take --config config.json --to backups --keep 1");
+      shell("copy-off-site backups");
+    }
+    assertThat(shell("ls backups").lines()).hasSize(2).contains(complete);
+    assertThat(shell("restic snapshots")).contains(complete, "\n2 snapshots");
+  }
+
+  @Test
   void aBackupFromTheFutureHidesNoLaterOne() throws Exception {
     requireSandbox();
     Prerequisite.program("restic", "restic");

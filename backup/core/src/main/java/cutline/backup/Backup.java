@@ -67,7 +67,7 @@ public record Backup(Path directory) {
    * @return the new backup
    * @throws BackupException if the backup has failed. Nothing is left behind, unless a pattern such
    *     as {@code orders*} has only missed some topics, or a dump only lacks an extension's data:
-   *     then the rest is saved
+   *     then the rest is {@link BackupException#incompleteBackup saved}
    * @throws InterruptedException if this thread is interrupted
    */
   public static Backup take(
@@ -84,7 +84,7 @@ public record Backup(Path directory) {
         saved.reviewDates(progress);
         if (!run.omissions().isEmpty()) {
           progress.accept("Saved %s, but it is incomplete.".formatted(saved.directory));
-          BackupException.throwAll(run.omissions());
+          throw BackupException.incomplete(saved.directory, run.omissions());
         }
         return saved;
       } catch (IOException e) {
@@ -192,6 +192,10 @@ public record Backup(Path directory) {
    * lack files, or aren't signed with the user's key, and spares the last one before a {@link
    * #laterLosses loss}.
    *
+   * <p>Only {@link Manifest#isComplete complete} backups push a complete one out. An incomplete one
+   * is deleted once there are {@code count} newer ones of either kind, so call this on an {@link
+   * BackupException#incompleteBackup incomplete backup}, too.
+   *
    * @param count how many to keep, counting back from this one, beside the spared ones; at least 1
    * @return the deleted backups
    * @throws BackupException if a backup can't be spared or deleted
@@ -200,7 +204,17 @@ public record Backup(Path directory) {
     if (count < 1) {
       throw new IllegalArgumentException("at least one backup must be kept, not " + count);
     }
-    List<Backup> old = spareSome(replaced()).stream().skip(count - 1L).toList();
+    List<Backup> old = new ArrayList<>();
+    int newer = 1;
+    int newerComplete = manifest().isComplete() ? 1 : 0;
+    for (Backup backup : spareSome(replaced())) {
+      boolean isComplete = backup.manifest().isComplete();
+      if ((isComplete ? newerComplete : newer) >= count) {
+        old.add(backup);
+      }
+      newer++;
+      newerComplete += isComplete ? 1 : 0;
+    }
     for (Backup backup : old) {
       try {
         UnfinishedBackup.discard(backup.directory);

@@ -28,6 +28,7 @@ class BackupDirectoryTest {
 
   @TempDir private Path directory;
   private List<String> leftOut = List.of();
+  private boolean isComplete = true;
 
   private Backup write(long second, String origin) throws Exception {
     var database = new Manifest.Database(origin, 15, null, new Manifest.WalPosition("7", 1, "0/1"));
@@ -64,8 +65,7 @@ class BackupDirectoryTest {
         Files.createFile(backup.file(Manifest.RECORDS_FILE));
         files.put(Manifest.RECORDS_FILE, backup.digest(Manifest.RECORDS_FILE));
       }
-      return new Backup(
-          unfinished.finish(
+      Manifest manifest =
               Manifest.of(
                   Instant.ofEpochSecond(second),
                   Duration.ZERO,
@@ -73,8 +73,9 @@ class BackupDirectoryTest {
                   topics,
                   List.of(),
                   leftOut,
-                  files),
-              SigningKey.ofThisUser()));
+                  files);
+      return new Backup(
+          unfinished.finish(isComplete ? manifest : manifest.asIncomplete(), SigningKey.ofThisUser()));
     }
   }
 
@@ -133,6 +134,22 @@ class BackupDirectoryTest {
     assertThat(newest.keep(2)).containsExactly(old);
     assertThat(Backup.list(directory))
         .containsExactly(newest, previous, staging, unsigned, renamed);
+  }
+
+  /** Capital letters are complete backups, oldest first. */
+  @ParameterizedTest
+  @CsvSource({"AbC, AbC", "ABcde, ABde", "ABcdE, BdE", "ABcdEF, EF", "abc, bc"})
+  void onlyACompleteBackupPushesACompleteOneOut(String taken, String kept) throws Exception {
+    Map<Backup, Character> names = new HashMap<>();
+    for (int i = 0; i < taken.length(); i++) {
+      char name = taken.charAt(i);
+      isComplete = Character.isUpperCase(name);
+      Backup backup = write(i, "db");
+      names.put(backup, name);
+      backup.keep(2);
+    }
+    assertThat(Backup.list(directory).reversed().stream().map(names::get))
+        .containsExactlyElementsOf(kept.chars().mapToObj(name -> (char) name).toList());
   }
 
   @ParameterizedTest

@@ -1,5 +1,7 @@
 package cutline.backup.model;
 
+import java.nio.file.Path;
+import java.util.Optional;
 import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
@@ -36,6 +38,9 @@ public final class BackupException extends Exception {
   /** Each failure, if this stands for several. */
   private final String[] reasons;
 
+  /** The directory of the backup that was saved in spite of this failure, if any. */
+  private transient @Nullable Path incompleteBackup;
+
   /**
    * Creates a failure.
    *
@@ -71,10 +76,26 @@ public final class BackupException extends Exception {
    */
   public static void throwAll(List<BackupException> failures) throws BackupException {
     if (!failures.isEmpty()) {
-      List<String> reasons =
-          failures.stream().flatMap(each -> each.reasons().stream()).distinct().toList();
-      throw new BackupException(failures.getFirst().kind, reasons, failures.getFirst().getCause());
+      throw combined(failures);
     }
+  }
+
+  /**
+   * {@return the failure of a backup that was saved, but is incomplete}
+   *
+   * @param directory contains the backup's files
+   * @param omissions what it lacks; at least one
+   */
+  public static BackupException incomplete(Path directory, List<BackupException> omissions) {
+    BackupException failure = combined(omissions);
+    failure.incompleteBackup = directory;
+    return failure;
+  }
+
+  private static BackupException combined(List<BackupException> failures) {
+    List<String> reasons =
+        failures.stream().flatMap(each -> each.reasons().stream()).distinct().toList();
+    return new BackupException(failures.getFirst().kind, reasons, failures.getFirst().getCause());
   }
 
   /**
@@ -127,5 +148,10 @@ public final class BackupException extends Exception {
   /** {@return the parts of the message, one for each thing that is wrong} */
   public List<String> reasons() {
     return List.of(reasons);
+  }
+
+  /** {@return the directory of the incomplete backup that was saved; empty if nothing was} */
+  public Optional<Path> incompleteBackup() {
+    return Optional.ofNullable(incompleteBackup);
   }
 }
