@@ -33,6 +33,14 @@ class ConfigurationTest {
           []                                                       | must be a JSON object
           {}                                                       | at least one database
           {'kafka': {'password': secret}}                          | invalid JSON or a repeated key at line 1
+          {DB /* secret */}                                        | a comment at line 1, column 50
+          {DB} // secret                                           | a comment at line 1
+          {DB, # secret}                                           | a comment at line 1
+          {DB, 'topics': /secret}                                  | invalid JSON
+          {DB,}                                                    | a trailing comma before line 1
+          {DB, 'topics': ['a', ], 'groups': secret}                | a trailing comma before line 1
+          {DB, 'topics': }                                         | invalid JSON
+          {DB, 'kafka': {'security.protocoll': 'secret'}}          | unknown key "security.protocoll" in "kafka"
           {DB, DB}                                                 | a repeated key
           {DB, 'topic': []}                                        | "topic" is an unknown key (known: connect, databases, exclude,
           {'databases': {'a': {URL, 'outside': {}}}}               | "databases.a.outside" is an unknown key
@@ -115,6 +123,17 @@ class ConfigurationTest {
     assertThat(configuration.connect().orElseThrow()).hasToString("Kafka Connect at http://h");
     assertThat(configuration.connect().orElseThrow().settings().keySet()).containsExactly("b", "a");
     assertThat(configuration.toString()).doesNotContain("secret");
+  }
+
+  @Test
+  void kafkasPlugInsMayHaveTheirOwnKeys() throws Exception {
+    String json =
+        """
+        {"databases": {"a": {"url": "postgresql://h/d"}}, "kafka": {"bootstrap.servers": "k", %s}}
+        """;
+    Configuration.parse(json.formatted("\"config.providers.vault.param.url\": \"v\""));
+    Configuration.parse(
+        json.formatted("\"sasl.login.callback.handler.class\": \"a.Login\", \"a.realm\": \"r\""));
   }
 
   @Test

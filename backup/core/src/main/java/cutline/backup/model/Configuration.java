@@ -1,5 +1,8 @@
 package cutline.backup.model;
 
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import static cutline.backup.model.ConfigurationParser.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
@@ -132,6 +135,12 @@ public record Configuration(
           entries.containsKey(name),
           "names the unlisted database %s in \"connect\"".formatted(name));
     }
+    for (String key : kafka.keySet()) {
+      require(
+          isKafkasKey(key) || namesPlugIn(kafka),
+          "has the unknown key \"%s\" in \"kafka\": use the properties of Kafka's Java clients, such as \"security.protocol\""
+              .formatted(key));
+    }
     boolean namesKafka =
         Stream.of(
                 topics,
@@ -150,6 +159,21 @@ public record Configuration(
           kafka.containsKey("bootstrap.servers"),
           "needs \"bootstrap.servers\" in \"kafka\". Without Kafka, remove all keys for topics, groups and connectors");
     }
+  }
+
+  /** Kafka ignores an unknown key, so a misspelled security.protocol would turn TLS off. */
+  private static boolean isKafkasKey(String key) {
+    return key.startsWith("config.providers")
+        || AdminClientConfig.configNames().contains(key)
+        || ConsumerConfig.configNames().contains(key)
+        || ProducerConfig.configNames().contains(key);
+  }
+
+  /** A plug-in, such as a handler for logins, may have keys of its own, which we can't know. */
+  private static boolean namesPlugIn(Map<String, String> kafka) {
+    return kafka.entrySet().stream()
+        .filter(each -> each.getKey().matches("(sasl|ssl)\\..*\\.class|security\\.providers"))
+        .anyMatch(each -> !each.getValue().startsWith("org.apache.kafka."));
   }
 
   /**

@@ -1,5 +1,6 @@
 package cutline.backup.model;
 
+import tools.jackson.core.json.JsonReadFeature;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.stream.Collectors.joining;
 
@@ -53,13 +54,39 @@ final class ConfigurationParser {
     } catch (DatabindException e) {
       throw BackupException.refused(place(e) + " " + reason(e));
     } catch (JacksonException e) {
-      TokenStreamLocation at = requireNonNullElse(e.getLocation(), TokenStreamLocation.NA);
-      String reason =
-          e.getOriginalMessage().startsWith("Invalid UTF-8")
-              ? "invalid text at line %d, column %d: save the file as UTF-8, with straight quotes"
-              : "invalid JSON or a repeated key at line %d, column %d";
-      throw BackupException.refused(reason.formatted(at.getLineNr(), at.getColumnNr()));
+      TokenStreamLocation at = location(e);
+      throw BackupException.refused(
+          syntaxError(json, e).formatted(at.getLineNr(), at.getColumnNr()));
     }
+  }
+
+  /** Returns a format for the error's line and column. */
+  private static String syntaxError(byte[] json, JacksonException e) {
+    if (e.getOriginalMessage().startsWith("Invalid UTF-8")) {
+      return "invalid text at line %d, column %d: save the file as UTF-8, with straight quotes";
+    } else if (avoids(json, e, JsonReadFeature.ALLOW_JAVA_COMMENTS)
+        || avoids(json, e, JsonReadFeature.ALLOW_YAML_COMMENTS)) {
+      return "a comment at line %d, column %d: remove it, because JSON has no comments";
+    } else if (avoids(json, e, JsonReadFeature.ALLOW_TRAILING_COMMA)) {
+      return "a trailing comma before line %d, column %d: remove it, because JSON allows none after the last entry";
+    }
+    return "invalid JSON or a repeated key at line %d, column %d";
+  }
+
+  /** Returns whether a parser with this feature gets past the error. */
+  private static boolean avoids(byte[] json, JacksonException error, JsonReadFeature feature) {
+    try {
+      JSON.reader().with(feature).readTree(json);
+      return true;
+    } catch (JacksonException next) {
+      // A slash that starts no comment fails one character later.
+      return location(next).getLineNr() > location(error).getLineNr()
+          || location(next).getColumnNr() > location(error).getColumnNr() + 1;
+    }
+  }
+
+  private static TokenStreamLocation location(JacksonException e) {
+    return requireNonNullElse(e.getLocation(), TokenStreamLocation.NA);
   }
 
   /**
