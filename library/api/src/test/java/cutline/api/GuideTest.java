@@ -70,6 +70,15 @@ class GuideTest {
     assertCompiles(Files.writeString(directory.resolve("Wallet.java"), source));
   }
 
+  /** Drivers before 42.7.12 don't always obey channelBinding, and the user chooses the driver. */
+  @Test
+  void theDatabasesUrlIsSafeWithAnOldDriver() throws Exception {
+    assertThat(javaBlocks(Files.readString(FAILOVER)))
+        .filteredOn(block -> block.contains("jdbc:postgresql:"))
+        .isNotEmpty()
+        .allMatch(block -> block.contains("sslmode=verify-full"));
+  }
+
   private static List<String> javaBlocks(String page) {
     return Pattern.compile("(?s)```java\n(.*?)```")
         .matcher(page)
