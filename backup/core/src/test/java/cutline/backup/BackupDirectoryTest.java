@@ -66,16 +66,17 @@ class BackupDirectoryTest {
         files.put(Manifest.RECORDS_FILE, backup.digest(Manifest.RECORDS_FILE));
       }
       Manifest manifest =
-              Manifest.of(
-                  Instant.ofEpochSecond(second),
-                  Duration.ZERO,
-                  Map.of("orders", database),
-                  topics,
-                  List.of(),
-                  leftOut,
-                  files);
+          Manifest.of(
+              Instant.ofEpochSecond(second),
+              Duration.ZERO,
+              Map.of("orders", database),
+              topics,
+              List.of(),
+              leftOut,
+              files);
       return new Backup(
-          unfinished.finish(isComplete ? manifest : manifest.asIncomplete(), SigningKey.ofThisUser()));
+          unfinished.finish(
+              isComplete ? manifest : manifest.asIncomplete(), SigningKey.ofThisUser()));
     }
   }
 

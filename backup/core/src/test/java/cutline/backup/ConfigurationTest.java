@@ -139,7 +139,7 @@ class ConfigurationTest {
   @Test
   void passesTheUrlToClientProgramsInTheEnvironment() throws Exception {
     assertThat(
-            Database.parse("a", "postgres://me:top%20+secret@db1:99,[::1]/a%20b?sslmode=require")
+            Database.parse("a", "postgres://me:top%20+secret@db1:99,[::1]/a%20b?sslmode=prefer")
                 .environment())
         .containsAllEntriesOf(
             Map.of(
@@ -154,7 +154,7 @@ class ConfigurationTest {
                 "PGPASSWORD",
                 "top +secret",
                 "PGSSLMODE",
-                "require"));
+                "prefer"));
   }
 
   @ParameterizedTest
@@ -173,7 +173,9 @@ class ConfigurationTest {
           localhost,127.0.0.2:99,[::1]/d      |             |
           """)
   void aRemoteDatabaseNeedsTlsUnlessItHasAMode(String address, String mode, String binding) {
-    Map<String, String> variables = Database.parse("a", "postgresql://" + address).environment();
+    String withoutRoots = (address.contains("?") ? "&" : "?") + "sslrootcert=/none";
+    Map<String, String> variables =
+        Database.parse("a", "postgresql://" + address + withoutRoots).environment();
     assertThat(variables.get("PGSSLMODE")).isEqualTo(mode);
     assertThat(variables.get("PGCHANNELBINDING")).isEqualTo(binding);
   }

@@ -190,7 +190,7 @@ class DifficultSourceIT {
     servers.source.kill();
     servers.source.start();
     String wrongAuthority =
-        servers.source.url("shop", BACKUP) + "?sslmode=verify-ca&sslrootcert=" + keys + "/trusted";
+        servers.source.url("shop", BACKUP) + "?sslmode=require&sslrootcert=" + keys + "/trusted";
     assertThat(Check.of(Fixture.configuration(wrongAuthority), BackupMethod.DUMP).failures())
         .asString()
         .contains("set sslrootcert");

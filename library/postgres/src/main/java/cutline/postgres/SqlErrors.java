@@ -73,6 +73,10 @@ final class SqlErrors {
       return reason(e)
           + "; turn on TLS at the server, ideally with a certificate for sslmode=verify-full. On a private network, you can put sslmode=disable into the URL instead, without channelBinding";
     }
+    if (reason(e).contains("PKIX path") || reason(e).contains("root certificate")) {
+      return reason(e)
+          + "; put the certificate of the server's authority into ~/.postgresql/root.crt, or name its file in the URL's sslrootcert";
+    }
     return reason(e)
         + switch (String.valueOf(e.getSQLState())) {
           case "08001" -> "; check the address, and that a primary server is running there";

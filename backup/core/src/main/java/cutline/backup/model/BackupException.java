@@ -1,7 +1,5 @@
 package cutline.backup.model;
 
-import java.nio.file.Path;
-import java.util.Optional;
 import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
@@ -10,7 +8,9 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown if a backup can't be taken, read or restored. The message says why, and what to do. */

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import java.net.URL;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +23,8 @@ import java.util.stream.Stream;
  *
  * <p>Unless its settings have an {@code sslmode}, a database that isn't on a loopback address needs
  * TLS with channel binding. The server then has to prove that it knows the password before it gets
- * any data, and its certificate may be self-signed.
+ * any data, and its certificate may be self-signed. As in {@code psql}, the certificate is checked
+ * if there is a root certificate.
  *
  * @param name its name in the configuration
  * @param hosts one or more of {@code host:port}
@@ -56,19 +59,25 @@ public record Database(
           "password", "PGPASSWORD",
           "options", "PGOPTIONS",
           "channelBinding", "PGCHANNELBINDING",
+          "requireAuth", "PGREQUIREAUTH",
           "sslmode", "PGSSLMODE",
           "sslrootcert", "PGSSLROOTCERT",
           "sslcert", "PGSSLCERT",
           "sslkey", "PGSSLKEY",
           "ApplicationName", "PGAPPNAME");
 
+  /** These make libpq reject servers to which the driver would send the password. */
+  private static final Pattern UNENFORCEABLE =
+      Pattern.compile("PGSSLCRL(DIR)?=.+|PGSSLMINPROTOCOLVERSION=TLSv1.3|PGGSSENCMODE=require");
+
   /** Copies the collections, and adds the default settings for TLS. */
   @JsonCreator(mode = JsonCreator.Mode.DISABLED)
   public Database {
     hosts = List.copyOf(hosts);
     settings = new HashMap<>(settings);
-    settings.remove("sslmode", "");
-    settings.remove("channelBinding", "");
+    for (String key : List.of("sslmode", "sslrootcert", "channelBinding", "requireAuth")) {
+      settings.remove(key, "");
+    }
     if (!settings.containsKey("sslmode") && !hosts.stream().allMatch(LOOPBACK.asMatchPredicate())) {
       settings.put("sslmode", "require");
       settings.putIfAbsent("channelBinding", "require");
@@ -85,13 +94,17 @@ public record Database(
    * @throws IllegalArgumentException if the URL is invalid
    */
   public static Database parse(String name, String url) {
+    return parse(name, url, System.getenv());
+  }
+
+  static Database parse(String name, String url, Map<String, String> environment) {
     Matcher parts = URL.matcher(url);
     require(
         parts.matches() && !url.matches(".*%(?!\\p{XDigit}{2}).*"),
         "must be like " + EXAMPLE + ESCAPES);
     Map<String, String> settings = new HashMap<>();
     VARIABLES.forEach(
-        (key, variable) -> settings.computeIfAbsent(key, _ -> System.getenv(variable)));
+        (key, variable) -> settings.computeIfAbsent(key, _ -> environment.get(variable)));
     for (String key : List.of("user", "password")) {
       if (parts.group(key) != null) {
         settings.put(key, decoded(parts.group(key)));
@@ -100,10 +113,13 @@ public record Database(
     if (parts.group("query") != null) {
       for (String parameter : parts.group("query").split("&", -1)) {
         String[] pair =
-            parameter.replaceFirst("^channel_binding=", "channelBinding=").split("=", 2);
+            parameter
+                .replaceFirst("^channel_binding=", "channelBinding=")
+                .replaceFirst("^require_auth=", "requireAuth=")
+                .split("=", 2);
         require(
             pair.length == 2 && VARIABLES.containsKey(pair[0]),
-            "may only set sslmode, sslrootcert, sslcert, sslkey, channel_binding and options");
+            "may only set sslmode, sslrootcert, sslcert, sslkey, channel_binding, require_auth and options");
         settings.put(pair[0], decoded(pair[1]));
       }
     }
@@ -114,7 +130,37 @@ public record Database(
         Stream.of(parts.group("hosts").split(",", -1))
             .map(host -> host.matches(".*:\\d+") ? host : host + ":5432")
             .toList();
-    return new Database(name, hosts, decoded(parts.group("dbname")), settings).as("cutline");
+    return new Database(name, hosts, decoded(parts.group("dbname")), settings)
+        .asStrictAsLibpq(environment)
+        .as("cutline");
+  }
+
+  /**
+   * The driver connects before any client program, so it must reject the servers that they would.
+   * If there is a root certificate, libpq checks the server's certificate even in the mode {@code
+   * require}. The driver does that only from {@code verify-ca} on, so it gets that mode.
+   */
+  private Database asStrictAsLibpq(Map<String, String> environment) {
+    environment.forEach((variable, value) ->
+        require(
+            !UNENFORCEABLE.matcher(variable + "=" + value).matches(),
+            "can't be used with %s, which Java's driver can't obey: unset that variable"
+                .formatted(variable)));
+    Path own =
+        Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")), ".postgresql");
+    String roots = settings.getOrDefault("sslrootcert", own.resolve("root.crt").toString());
+    String mode = settings.getOrDefault("sslmode", "");
+    if (!mode.matches("require|verify.*") || !Files.exists(Path.of(roots))) {
+      return this;
+    }
+    require(
+        !Files.exists(own.resolve("root.crl")),
+        "can't be used with %s, because Java's driver can't reject revoked certificates: move that file, or run as another user"
+            .formatted(own.resolve("root.crl")));
+    Map<String, String> changed = new HashMap<>(settings);
+    changed.put("sslrootcert", roots);
+    changed.replace("sslmode", "require", "verify-ca");
+    return new Database(name, hosts, dbname, changed);
   }
 
   /** The name is the key of the URL's entry, so {@link Configuration} adds it later. */

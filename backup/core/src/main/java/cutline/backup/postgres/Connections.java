@@ -101,11 +101,11 @@ public final class Connections {
           " (Java reads fewer kinds of keys than psql). Convert it, and name the new file in sslkey: openssl pkcs8 -topk8 -nocrypt -outform DER -in %1$s -out %1$s.der";
       return new BackupException(Kind.REFUSED, message + remedy.formatted(key), e);
     }
-    if (message.contains("PKIX path building failed")) {
+    if (message.contains("PKIX path")) {
       return new BackupException(
           Kind.REFUSED,
           database
-              + " has a certificate that isn't trusted: set sslrootcert to the file of the authority that has signed it",
+              + " has a certificate that isn't trusted: set sslrootcert to the file of the authority that has signed it (the default is ~/.postgresql/root.crt)",
           e);
     }
     if (UNPROTECTED.matcher(message).find()) {

@@ -279,8 +279,10 @@ final class DumpRestore {
   private String url() throws BackupException {
     String user = URLEncoder.encode(server.text("SELECT session_user"), UTF_8);
     StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
-    for (String key : List.of("sslmode", "channel_binding", "sslrootcert", "sslcert", "sslkey")) {
-      String value = target.settings().get(key.replace("_binding", "Binding"));
+    for (String key :
+        List.of("sslmode", "channel_binding", "require_auth", "sslrootcert", "sslcert", "sslkey")) {
+      String value =
+          target.settings().get(key.replace("_binding", "Binding").replace("_auth", "Auth"));
       if (value != null) {
         query.add(key + "=" + URLEncoder.encode(value, UTF_8));
       }
