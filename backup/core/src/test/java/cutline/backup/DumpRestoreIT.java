@@ -12,7 +12,9 @@ import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
 import cutline.backup.model.Database;
 import cutline.backup.postgres.Session;
+import cutline.servers.PostgresCluster;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -383,6 +385,40 @@ class DumpRestoreIT {
             servers.inTarget(
                 TwoServers.MASTER, "SET ROLE team; SELECT pg_has_role('dba', 'MEMBER')"))
         .containsExactly("f");
+  }
+
+  @Test
+  void aMaterializedViewThatNeedsAnotherServerIsLeftToRefresh() throws Exception {
+    String remote =
+        "host '127.0.0.1', port '%d', dbname 'postgres'".formatted(servers.source.port());
+    String link = servers.source.url("postgres", SUPERUSER + ":" + PostgresCluster.PASSWORD);
+    servers.source.execute(
+        "CREATE SEQUENCE calls; CREATE VIEW plot AS SELECT nextval('calls') AS id");
+    servers.inSource(
+        SUPERUSER,
+        """
+        CREATE EXTENSION postgres_fdw; CREATE EXTENSION dblink;
+        CREATE SERVER registry FOREIGN DATA WRAPPER postgres_fdw OPTIONS (%s);
+        CREATE USER MAPPING FOR PUBLIC SERVER registry OPTIONS (user 'postgres', password '%s');
+        CREATE TABLE plots (id bigint) PARTITION BY LIST (id); CREATE VIEW ids AS TABLE plots;
+        CREATE FOREIGN TABLE plot PARTITION OF plots DEFAULT SERVER registry;
+        CREATE FUNCTION read() RETURNS bigint LANGUAGE plpgsql AS 'BEGIN RETURN (TABLE public.plot); END';
+        CREATE MATERIALIZED VIEW copied AS TABLE ids; CREATE MATERIALIZED VIEW again AS TABLE copied;
+        CREATE MATERIALIZED VIEW hidden AS SELECT read(); CREATE MATERIALIZED VIEW local AS SELECT 1;
+        CREATE MATERIALIZED VIEW linked AS SELECT * FROM dblink('%s', 'TABLE plot') t (id bigint);
+        ALTER ROLE backup SUPERUSER
+        """
+            .formatted(remote, PostgresCluster.PASSWORD, link));
+    String source = servers.source.url("postgres", SUPERUSER);
+    List<String> calls = Fixture.sql(source, "SELECT last_value FROM calls");
+
+    String note =
+        String.join("\n", servers.restore(servers.take(), SUPERUSER))
+            .replaceFirst("(?s).*run: (REFRESH[^\n]*).*", "$1");
+    assertThat(Fixture.sql(source, "SELECT last_value FROM calls")).isEqualTo(calls);
+    assertThat(note).contains("copied", "again", "hidden", "linked").doesNotContain("local");
+    servers.inTarget(SUPERUSER, note);
+    servers.assertSame();
   }
 
   @Test

@@ -206,6 +206,7 @@ final class DumpRestore {
         comparison.noteDifferences(selection.objects(), excluded);
       }
       comparison.noteExclusions(saved.excluded(), excluded);
+      new Refreshes(selection, findings).noteUnpopulated(session);
       Analysis.run(session, Scope.read(session, excluded), findings);
     }
     say(
@@ -237,7 +238,7 @@ final class DumpRestore {
     // A materialized view may convert money, which needs the real currency. Event triggers come
     // last, because a refresh would fire them, and they may write rows.
     PgRestore unpinned = new PgRestore(new PostgresTool(target, server.version()), dump);
-    errors.addAll(load(unpinned, refreshes, jobs));
+    new Refreshes(selection, findings).run(unpinned, jobs);
     errors.addAll(load(pgRestore, triggers, 1));
     if (!errors.isEmpty()) {
       errors.add(

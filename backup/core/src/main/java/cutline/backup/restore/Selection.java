@@ -90,7 +90,8 @@ final class Selection {
             : withLargeObjects && entry.is("BLOBS"));
   }
 
-  private String name(Entry entry) {
+  /** Returns the name of the object that an entry creates or fills. */
+  String name(Entry entry) {
     DatabaseObject object = objects.get(entry.key());
     return object == null ? entry.label() : object.name();
   }
