@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.backup.model.BackupException;
 import cutline.backup.model.BackupMethod;
 import cutline.backup.model.Configuration;
+import cutline.servers.PostgresCluster;
 import cutline.testing.Prerequisite;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A backup doesn't succeed without the data in an extension's tables. */
+/**
+ * A backup doesn't succeed without the data in an extension's tables, and a restore brings back
+ * what a user has changed in them.
+ */
 @Tag("long")
 class ExtensionsIT {
 
@@ -62,7 +66,9 @@ class ExtensionsIT {
     assertThat(rest.manifest().isComplete()).isFalse();
     assertThat(rest.manifest().excluded()).contains("the data of table public.queue in shop");
     assertThat(servers.restore(rest, SUPERUSER))
-        .containsExactly("database shop lacks table public.archive, table public.queue");
+        .singleElement()
+        .asString()
+        .contains("database shop lacks ", "table public.archive", "table public.queue");
 
     servers.inSource(SUPERUSER, commands(reason));
     servers.createTarget("");
@@ -113,6 +119,96 @@ class ExtensionsIT {
     assertThat(reason).contains("To save materialized view public.scripted, update");
     assertThat(commands(reason).strip())
         .isEqualTo("ALTER EXTENSION hstore DROP MATERIALIZED VIEW public.added;");
+  }
+
+  /** Everything happens in the transaction that creates the extension, as in one migration. */
+  private static final String CHANGES =
+      """
+      CREATE EXTENSION postgis_topology CASCADE; CREATE TYPE mood AS ENUM ('fine');
+      CREATE TABLE team (name text PRIMARY KEY); INSERT INTO team VALUES ('app'), ('other');
+      CREATE FUNCTION reject() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE division_by_zero; END';
+      ALTER TABLE spatial_ref_sys DROP CONSTRAINT spatial_ref_sys_srid_check, DROP proj4text,
+        ALTER auth_name TYPE text, ADD team text DEFAULT 'other' REFERENCES team, ADD "a mood" mood,
+        ADD twice integer GENERATED ALWAYS AS (2 * srid) STORED, ADD CHECK (team <> ''),
+        ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY, REPLICA IDENTITY FULL, SET (fillfactor = 70);
+      INSERT INTO spatial_ref_sys (srid, team) VALUES (1000001, 'app'), (1000002, 'other');
+      CREATE POLICY own ON spatial_ref_sys FOR SELECT TO app USING (team = current_user);
+      CREATE POLICY never ON spatial_ref_sys AS RESTRICTIVE FOR INSERT WITH CHECK (false);
+      CREATE INDEX ON spatial_ref_sys (lower(team)); CREATE UNIQUE INDEX ON spatial_ref_sys (twice);
+      CREATE STATISTICS teams ON srid, team FROM spatial_ref_sys;
+      CREATE TRIGGER frozen BEFORE INSERT ON spatial_ref_sys FOR EACH ROW EXECUTE FUNCTION reject();
+      CREATE RULE kept AS ON DELETE TO spatial_ref_sys DO INSTEAD NOTHING;
+      CREATE TABLE map (twice integer REFERENCES spatial_ref_sys (twice));
+      CREATE VIEW moods AS SELECT "a mood" FROM spatial_ref_sys;
+      CREATE PUBLICATION systems FOR TABLE spatial_ref_sys;
+      COMMENT ON TABLE spatial_ref_sys IS 'ours'; COMMENT ON COLUMN spatial_ref_sys.team IS 'it''s ours';
+      ALTER TABLE topology.layer DISABLE TRIGGER layer_integrity_checks, OWNER TO app,
+        ALTER level DROP NOT NULL, ALTER level SET DEFAULT 1;
+      ALTER TABLE topology.layer ADD n integer GENERATED ALWAYS AS IDENTITY;
+      SELECT setval('topology.layer_n_seq', 7);
+      ALTER SEQUENCE topology.topology_id_seq INCREMENT 2;
+      ALTER VIEW geometry_columns SET (security_barrier);
+      ALTER FUNCTION postgis_version() SECURITY DEFINER; ALTER FUNCTION postgis_version() OWNER TO app
+      """;
+
+  /** In this mode, pg_dump prints the members of extensions, too, and oids, which differ. */
+  private static List<String> definitions(PostgresCluster server) throws Exception {
+    return TwoServers.tool(server, "shop", SUPERUSER)
+        .run("pg_dump", "--schema-only", "--binary-upgrade")
+        .lines()
+        .filter(
+            line -> !line.matches("(--|.(un)?restrict|WHERE oid =|.*(binary_upgrade|frozenxid)).*"))
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  void whatAUserHasChangedInAnExtensionIsRestored() throws Exception {
+    requirePostgis();
+    servers.inSource(SUPERUSER, CHANGES);
+    servers.source.execute("ALTER ROLE backup BYPASSRLS");
+    assertThat(servers.restore(servers.take(), SUPERUSER)).isEmpty();
+    assertThat(servers.inTarget(OWNER, "SELECT srid FROM spatial_ref_sys"))
+        .containsExactly("1000001");
+    assertThat(servers.inTarget(SUPERUSER, "SELECT last_value FROM topology.layer_n_seq"))
+        .containsExactly("7");
+    assertThat(definitions(servers.target)).isEqualTo(definitions(servers.source));
+  }
+
+  @Test
+  void aChangedFunctionNeverGetsTheRestoringRolesPrivileges() throws Exception {
+    servers.inSource(
+        SUPERUSER,
+        """
+        CREATE EXTENSION hstore; CREATE TABLE sale (); ALTER FUNCTION akeys(hstore) OWNER TO app;
+        CREATE OR REPLACE FUNCTION akeys(hstore) RETURNS text[] LANGUAGE sql SECURITY DEFINER
+          AS 'SELECT ARRAY[current_user]'
+        """);
+    servers.restore(servers.take(), SUPERUSER);
+    assertThat(servers.inTarget(SUPERUSER, "SELECT akeys('a=>b')")).containsExactly("{app}");
+  }
+
+  @Test
+  void anExtensionThatWasAlreadyThereOnlyGetsWhatItLacks() throws Exception {
+    requirePostgis();
+    servers.inSource(
+        SUPERUSER,
+        """
+        CREATE EXTENSION postgis; CREATE TABLE sale (); ALTER FUNCTION postgis_version() COST 7;
+        ALTER TABLE spatial_ref_sys ENABLE ROW LEVEL SECURITY, ADD CONSTRAINT mine CHECK (srid <> 7)
+        """);
+    servers.source.execute("ALTER ROLE backup BYPASSRLS");
+    servers.createTarget("");
+    servers.inTarget(
+        SUPERUSER,
+        "CREATE EXTENSION postgis; ALTER TABLE spatial_ref_sys ADD CONSTRAINT theirs CHECK (srid <> 8)");
+    Backup backup = servers.take();
+    assertThat(servers.acceptFailedLoad(backup, SUPERUSER))
+        .contains("make it again: ALTER TABLE public.spatial_ref_sys ADD CONSTRAINT mine");
+    assertThat(servers.inTarget(OWNER, "SELECT srid FROM spatial_ref_sys")).isEmpty();
+    assertThat(servers.restore(backup, SUPERUSER))
+        .anyMatch(note -> note.endsWith(": function public.postgis_version()"));
+    assertThat(servers.inTarget(SUPERUSER, "SELECT conname FROM pg_constraint")).contains("theirs");
   }
 
   private void requirePostgis() throws Exception {

@@ -5,6 +5,7 @@ import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Database;
 import cutline.backup.model.Manifest;
 import cutline.backup.postgres.DatabaseObject;
+import cutline.backup.postgres.ExtensionMember;
 import cutline.backup.postgres.Inventory;
 import cutline.backup.postgres.Money;
 import cutline.backup.postgres.PostgresTool;
@@ -94,6 +95,10 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
     TextRules text = TextRules.read(pin);
     pin.execute("RESET lc_monetary"); // Reading a connector's slot has pinned it.
     Integer moneyDecimals = Money.tables(pin).isEmpty() ? null : Money.decimals(pin);
+    // Release the locks that this takes, because a dump doesn't lock all these tables.
+    pin.execute("SAVEPOINT unlocked; SET LOCAL lock_timeout = '5s'");
+    List<ExtensionMember> members = ExtensionMember.read(pin, scope.excludedKeys());
+    pin.execute("ROLLBACK TO unlocked; RELEASE unlocked");
     Row properties = pin.row(PROPERTIES);
     Map<String, List<String>> roles = DumpedRoles.needed(pin, scope);
     List<String> unsavedLogins = DumpedRoles.loginsBeyond(pin, roles.keySet());
@@ -114,7 +119,7 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
       ended.countDown();
     }
     requireUnchanged(atCut, afterSchema);
-    directory.write(inventory);
+    directory.write(inventory, members);
     boolean areDefined = program.dumpDefinitions(excludedTables, directory.excludedTables());
     if (!areDefined || excludedTables.size() < scope.undefinedRelations().size()) {
       leftOut.accept(

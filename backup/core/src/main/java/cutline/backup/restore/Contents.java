@@ -104,10 +104,11 @@ record Contents(List<Entry> entries) {
   }
 
   /**
-   * Puts the schemas and their ACLs into a stage of their own. {@code pg_restore} restores ACLs
-   * last, but only a superuser can give a table to a role that has no privileges on its schema.
+   * Returns the schemas and their ACLs, which need a stage of their own. {@code pg_restore}
+   * restores ACLs last, but only a superuser can give a table to a role that has no privileges on
+   * its schema.
    */
-  List<Contents> stages() {
+  Contents schemas() {
     // The schema public has no entry, unless its owner was changed.
     Set<Integer> others =
         filter(entry -> !entry.is("SCHEMA")).entries.stream().map(Entry::id).collect(toSet());
@@ -116,10 +117,21 @@ record Contents(List<Entry> entries) {
             entry.is("SCHEMA")
                 || (entry.is("ACL - SCHEMA \"public\"")
                     && Collections.disjoint(others, entry.needs())));
-    Contents first =
-        withDetails(new HashSet<>(schemas.entries)::contains)
-            .filter(entry -> entry.is("SCHEMA") || entry.is("ACL"));
-    return List.of(first, without(first));
+    return withDetails(new HashSet<>(schemas.entries)::contains)
+        .filter(entry -> entry.is("SCHEMA") || entry.is("ACL"));
+  }
+
+  /**
+   * Returns the entries that come before the first table or view: the extensions, and most types
+   * and functions. ACLs are left out, because {@code pg_restore} restores them last.
+   */
+  Contents beforeTables() {
+    return new Contents(
+        entries.stream()
+            .takeWhile(entry ->
+                entry.catalog() != PG_CLASS && !entry.isTableData() && !entry.is("SEQUENCE SET"))
+            .filter(Entry::creates)
+            .toList());
   }
 
   Contents eventTriggers() {

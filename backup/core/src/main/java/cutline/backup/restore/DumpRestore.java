@@ -11,6 +11,7 @@ import cutline.backup.model.BackupException.Kind;
 import cutline.backup.model.Database;
 import cutline.backup.model.Exclusions;
 import cutline.backup.model.Manifest;
+import cutline.backup.postgres.ExtensionMember;
 import cutline.backup.postgres.Inventory;
 import cutline.backup.postgres.Money;
 import cutline.backup.postgres.PostgresTool;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -56,6 +58,7 @@ final class DumpRestore {
   private final boolean isMoneyPinned;
   private final PgRestore pgRestore;
   private final Selection selection;
+  private final List<ExtensionMember> members;
   private final DatabaseDefinition definition;
   private final RestoreMark mark;
   private State state = State.MISSING;
@@ -82,6 +85,10 @@ final class DumpRestore {
     definition =
         DatabaseDefinition.parse(pgRestore.databaseScript(contents), saved.comment(), target);
     selection = new Selection(dump, inventory, contents, excluded);
+    Set<String> unwanted = new HashSet<>();
+    inventory.excluded(excluded).forEach(object -> unwanted.add(object.name()));
+    members =
+        dump.extensionMembers().stream().filter(each -> !unwanted.contains(each.name())).toList();
     mark = new RestoreMark(target.name(), job.manifest().id());
     if (server.database().dbname().equals(target.dbname())) {
       state = mark.isLoaded(server, excluded) ? State.MARKED : State.EMPTY;
@@ -188,6 +195,8 @@ final class DumpRestore {
   void restore(int jobs) throws BackupException, IOException, InterruptedException {
     if (!isLoaded()) {
       load(jobs);
+    } else if (state == State.LOADED_BY_HAND) {
+      new ExtensionRestore(target, members, _ -> false, findings).finish().forEach(findings::note);
     }
     try (Session session = Session.open(target)) {
       if (state != State.MARKED) {
@@ -232,14 +241,25 @@ final class DumpRestore {
     Contents refreshes = selection.contents().refreshes();
     Contents triggers = selection.contents().eventTriggers();
     List<String> errors = new ArrayList<>();
-    for (Contents stage : selection.contents().without(refreshes).without(triggers).stages()) {
-      errors.addAll(load(pgRestore, stage, jobs));
+    Contents all = selection.contents().without(refreshes).without(triggers);
+    Contents rest = all.without(all.schemas());
+    errors.addAll(load(all.schemas(), jobs));
+    if (members.isEmpty()) {
+      errors.addAll(load(rest, jobs));
+    } else {
+      var extensions =
+          new ExtensionRestore(
+              target, members, name -> !selection.kept().contains("extension " + name), findings);
+      errors.addAll(load(rest.beforeTables(), jobs));
+      extensions.prepare();
+      errors.addAll(load(rest.without(rest.beforeTables()), jobs));
+      errors.addAll(extensions.finish());
     }
     // A materialized view may convert money, which needs the real currency. Event triggers come
     // last, because a refresh would fire them, and they may write rows.
     PgRestore unpinned = new PgRestore(new PostgresTool(target, server.version()), dump);
     new Refreshes(selection, findings).run(unpinned, jobs);
-    errors.addAll(load(pgRestore, triggers, 1));
+    errors.addAll(load(triggers, 1));
     if (!errors.isEmpty()) {
       errors.add(
           mayBeMisreadMoney(String.join("\n", errors))
@@ -254,10 +274,10 @@ final class DumpRestore {
     }
   }
 
-  private List<String> load(PgRestore program, Contents stage, int jobs)
+  private List<String> load(Contents stage, int jobs)
       throws BackupException, IOException, InterruptedException {
     server.execute("SELECT"); // Without this session, another run could start a load, too.
-    return program.load(stage, jobs, findings);
+    return pgRestore.load(stage, jobs, findings);
   }
 
   /** Returns whether a failure names money, or a table with money, that was loaded unpinned. */

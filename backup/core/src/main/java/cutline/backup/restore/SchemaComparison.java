@@ -20,14 +20,24 @@ record SchemaComparison(Inventory saved, Inventory restored, Findings findings) 
 
   /**
    * {@code wanted} are the objects that the load should have created. The extensions should have
-   * created their tables, too.
+   * created their members, too, but another version may have other functions, views and indexes.
    */
   void noteDifferences(List<DatabaseObject> wanted, Exclusions ofRestore) {
     Map<String, DatabaseObject> twins = restored.byName();
     twins.put(saved.database().name(), restored.database());
     Set<DatabaseObject> excluded = saved.excluded(ofRestore);
+    Set<DatabaseObject> ofSameVersion =
+        saved.withParts(each ->
+            each.is("extension")
+                && twins.containsKey(each.name())
+                && each.traitsBeyond(twins.get(each.name())).isEmpty());
     Stream<DatabaseObject> ofExtensions =
-        saved.ofExtensions().stream().filter(each -> each.is("table") && !excluded.contains(each));
+        saved.ofExtensions().stream()
+            .filter(each ->
+                each.type().matches("table|policy")
+                    || (ofSameVersion.contains(each)
+                        && each.type().matches("function|procedure|view|index|sequence")))
+            .filter(each -> !excluded.contains(each));
     note(
         "lacks ",
         Stream.concat(wanted.stream(), ofExtensions)
