@@ -31,6 +31,8 @@ import cutline.trace.Verdict;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,6 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 class LocalBankIT implements BankCommands.Listener {
@@ -183,6 +186,27 @@ class LocalBankIT implements BankCommands.Listener {
             .pollInSameThread()
             .until(() -> sentByB(connection) > sent);
       }
+    }
+  }
+
+  @Test
+  void aBranchThatStartsLateIsNoticedAndHoldsUpNoCommand(@TempDir Path directory) throws Exception {
+    Path gate = directory.resolve("gate");
+    String script = "while [ -e \"$0\" ]; do sleep 0.1; done; exec \"$@\"";
+    List<String> program = new ArrayList<>(List.of("sh", "-c", script, gate.toString()));
+    program.addAll(Program.command());
+    BankDefinition definition = BankDefinition.ofBranches(2_000, LocalBank.members(2), BUSY);
+    try (LocalBank bank = new LocalBank(definition, program, List.of(), _ -> {}, false);
+        Supervisor supervisor = new Supervisor(bank, Duration.ofMillis(100), this)) {
+      bank.initBranches();
+      type(supervisor.commands(), "k B");
+      Files.createFile(gate);
+      assertThat(type(supervisor.commands(), "r B")).contains("B is still starting");
+      Files.delete(gate);
+      await()
+          .atMost(SocketBank.TIMEOUT)
+          .until(() -> notices.stream().anyMatch(text -> text.startsWith("B recovered")));
+      assertThat(bank.absent()).isEmpty();
     }
   }
 

@@ -15,8 +15,8 @@ public sealed interface Blame permits Trigger, Blame.Suspects {
   List<String> poisonKeys();
 
   /**
-   * The messages and timers that have run in the current step, whose commit is still to come. The
-   * list is immutable, so the watchdog's thread may read it.
+   * The triggers that have run in the current step, whose commit is still to come. The list is
+   * immutable, so the watchdog's thread may read it.
    */
   record Suspects(Trigger last, @Nullable Suspects earlier) implements Blame {
     @Override

@@ -19,6 +19,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
@@ -69,7 +70,9 @@ public final class TcpNetwork extends NettyNetwork {
 
   private static void secure(Channel channel, @Nullable Supplier<SslContext> tls, TlsTasks tasks) {
     if (tls != null) {
-      channel.pipeline().addLast(tls.get().newHandler(channel.alloc(), tasks.of(channel)));
+      SslHandler handler = tls.get().newHandler(channel.alloc(), tasks.of(channel));
+      handler.setHandshakeTimeoutMillis(0); // The deadlines of our own handshake cover it.
+      channel.pipeline().addLast(handler);
     }
   }
 

@@ -364,10 +364,19 @@ class ArchitectureTest {
     forbidMembers(reproducible, Collectors.class, "toUnmodifiableMap", "toUnmodifiableSet");
   }
 
-  /** In JDK 25, a virtual thread that waits for a pipe can block all other virtual threads. */
+  /**
+   * In JDK 25, a virtual thread that waits for a pipe can block all other virtual threads. So only
+   * the attempts to call a service use them, whose reads from a socket must end at an interrupt.
+   */
   @Test
-  void noThreadIsVirtual() {
-    forbidMembers("cutline..", Thread.class, "ofVirtual", "startVirtualThread");
+  void onlyAttemptsRunOnVirtualThreads() {
+    noClasses()
+        .that()
+        .doNotHaveSimpleName("ServiceThreads")
+        .should()
+        .callMethod(Thread.class, "ofVirtual")
+        .check(cutline);
+    forbidMembers("cutline..", Thread.class, "startVirtualThread");
     forbidMembers("cutline..", Executors.class, "newVirtualThreadPerTaskExecutor");
   }
 

@@ -130,17 +130,22 @@ public final class Controller implements AutoCloseable {
     Reachability reachability = new Reachability(bank.names());
     Wait wait = new Wait();
     while (true) {
-      connections.ask(
-          bank.names(),
-          SnapshotTaker.INQUIRY,
-          (branch, reply) -> {
-            if (reachability.showsProgress(branch, reply)) {
-              wait.progressed();
-            }
-            return reachability.heard(branch, reply, ticker.nanos());
-          },
-          settings.timeout());
-      if (!reachability.isConnecting() || ticker.nanos() >= wait.deadline) {
+      List<String> silent =
+          connections.ask(
+              bank.names(),
+              SnapshotTaker.INQUIRY,
+              (branch, reply) -> {
+                if (reachability.showsProgress(branch, reply)) {
+                  wait.progressed();
+                }
+                return reachability.heard(branch, reply, ticker.nanos());
+              },
+              shortTimeout());
+      // A branch that is too busy to answer may still be connecting, unlike one that is gone.
+      boolean isSlow = !silent.isEmpty() || reachability.isConnecting();
+      if (!isSlow
+          || silent.stream().anyMatch(connections::isAbsent)
+          || ticker.nanos() >= wait.deadline) {
         return;
       }
       listener.connecting(reachability.connections(), reachability.pairs());

@@ -277,7 +277,12 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
   }
 
   private String restart(String branch) throws Refusal, InterruptedException {
-    return Objects.requireNonNull(processes).restart(branch, paused);
+    try {
+      return Objects.requireNonNull(processes).restart(branch, paused);
+    } finally {
+      // An earlier command may have started the branch, which has missed any pause or resume since.
+      pause(paused);
+    }
   }
 
   /**

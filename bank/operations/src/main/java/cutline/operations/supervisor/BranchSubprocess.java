@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -91,6 +92,20 @@ public final class BranchSubprocess implements AutoCloseable {
     } catch (ExecutionException e) {
       throw new UnavailableException("branch %s stopped: %s".formatted(name, lastLine.join()));
     }
+  }
+
+  /** Returns whether {@link #awaitPort} would end within this time. */
+  boolean hasStartEnded(Duration timeout) throws InterruptedException {
+    try {
+      port.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      return true;
+    } catch (ExecutionException | TimeoutException e) {
+      return port.isDone();
+    }
+  }
+
+  void whenListening(Runnable action) {
+    var _ = port.thenRun(action);
   }
 
   public InputStream output() {

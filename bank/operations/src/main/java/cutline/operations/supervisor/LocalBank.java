@@ -211,6 +211,16 @@ public final class LocalBank implements BankConnector, AutoCloseable {
     }
   }
 
+  /** Waits for a branch that is starting, and returns whether it is listening, or has stopped. */
+  boolean hasStartEnded(String branch, Duration timeout) throws InterruptedException {
+    return process(branch).hasStartEnded(timeout);
+  }
+
+  /** Runs an action once a branch that is starting accepts connections. */
+  void whenListening(String branch, Runnable action) {
+    process(branch).whenListening(action);
+  }
+
   public boolean isAlive(String branch) {
     return process(branch).isAlive();
   }

@@ -4,6 +4,8 @@ import cutline.bank.config.BankAddress;
 import cutline.bank.controller.BankConnection;
 import cutline.bank.wire.Peer;
 import cutline.bank.wire.Status;
+import cutline.console.log.Command;
+import cutline.console.log.Command.Kind;
 import cutline.console.log.Notice;
 import cutline.operations.RunningBanks;
 import cutline.operations.UnavailableException;
@@ -11,6 +13,7 @@ import cutline.operations.remote.BankCommands;
 import cutline.operations.remote.BankCommands.Refusal;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -20,15 +23,18 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
 
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration MAX_START_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final LocalBank local;
+  private final Duration startTimeout;
   private final BankCommands commands;
   private final RunningBanks banks = new RunningBanks();
 
   /** {@code timeout} is how long a snapshot waits for a branch. */
   public Supervisor(LocalBank local, Duration timeout, BankCommands.Listener listener) {
     this.local = local;
+    this.startTimeout = Collections.min(List.of(timeout, MAX_START_TIMEOUT));
     BankAddress bank = local.definition().address();
     this.commands = new BankCommands(bank, local, this, timeout, listener);
     try {
@@ -54,11 +60,19 @@ public final class Supervisor implements BankCommands.Processes, AutoCloseable {
 
   @Override
   public String restart(String branch, boolean isPaused) throws Refusal, InterruptedException {
-    if (local.isAlive(branch)) {
+    boolean isAlive = local.isAlive(branch);
+    if (isAlive && !local.absent().containsKey(branch)) {
       throw new Refusal(branch + " is running");
     }
     try {
-      local.start(branch, isPaused);
+      if (!isAlive) { // Otherwise, the branch is already starting.
+        local.start(branch, isPaused);
+      }
+      if (!local.hasStartEnded(branch, startTimeout)) {
+        // Other commands must not wait any longer, so this one runs again once the branch is up.
+        local.whenListening(branch, () -> commands.submit(new Command(Kind.RESTART, branch, null)));
+        return branch + " is still starting. You will be told when it has recovered.";
+      }
       local.awaitStart(branch);
     } catch (IOException | UnavailableException e) {
       throw new Refusal("%s cannot be started: %s".formatted(branch, e.getMessage()));

@@ -100,10 +100,8 @@ public final class ApplicationInvoker<S, M> {
   }
 
   private @Nullable Exception transact(@Nullable Trigger trigger, UserCode.Action action) {
-    boolean isSuspect = trigger != null && poison.hasRecord(trigger);
+    boolean isSuspect = isSuspect(trigger);
     if (isSuspect) {
-      // With a later transaction in its commit, the suspect would share the blame again.
-      context.step().requireCommit();
       // If this fails, the step's earlier work is to blame.
       userCode.encodeState(userCode.capture());
     }
@@ -114,7 +112,7 @@ public final class ApplicationInvoker<S, M> {
           trigger,
           () -> {
             action.run();
-            keep();
+            keep(isSuspect);
           });
     } catch (Exception e) {
       guard.admit(null); // The application must not add anything while it is being undone.
@@ -123,8 +121,11 @@ public final class ApplicationInvoker<S, M> {
     } finally {
       guard.admit(outer);
     }
+    context.step().ranTransaction();
     if (trigger != null) {
       if (isSuspect) {
+        // With a later transaction in its commit, the suspect would share the blame again.
+        context.step().requireCommit();
         poison.succeeded(trigger);
       }
       Progress progress = context.progress();
@@ -134,11 +135,16 @@ public final class ApplicationInvoker<S, M> {
     return null;
   }
 
+  /** See {@link PoisonRecords#isSuspect}. */
+  public boolean isSuspect(@Nullable Trigger trigger) {
+    return trigger != null && poison.isSuspect(trigger);
+  }
+
   /**
    * Accepts the current call's changes. Throws an exception if the codec can't read them back,
    * because a process that committed such a state could never start again.
    */
-  private void keep() {
+  private void keep(boolean isSuspect) {
     // Even if nothing is encoded, capture may fail, and must do so while the call can be undone.
     S captured = application.capture();
     if (captured == null) {
@@ -146,9 +152,7 @@ public final class ApplicationInvoker<S, M> {
     }
     codec.checkState(captured);
     byte[] current =
-        codec.skipsRoundTripCheck() && !context.step().mustCommit()
-            ? encoded
-            : codec.encodeState(captured);
+        codec.skipsRoundTripCheck() && !isSuspect ? encoded : codec.encodeState(captured);
     sender.keep();
     encoded = current;
   }
@@ -160,7 +164,7 @@ public final class ApplicationInvoker<S, M> {
    */
   public void savepoint() {
     try {
-      userCode.run(null, this::keep);
+      userCode.run(null, () -> keep(/* isSuspect= */ false));
     } catch (Exception e) {
       throw e instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(e);
     }

@@ -58,11 +58,17 @@ final class AttemptQueue {
 
   private final NavigableSet<Outstanding> pausing = new TreeSet<>(BY_TIME);
 
-  /** Fewest failures first, so that requests that always fail hold up no others. */
-  private final NavigableSet<Outstanding> ready =
+  /**
+   * The requests whose pause is over, in two orders, which the retries follow alternately. With the
+   * fewest failures first, those that always fail hold up no others. But during an outage, new
+   * failures would then always go first, and the service could never give up on an old request.
+   */
+  private final NavigableSet<Outstanding> readyByFailures =
       new TreeSet<>(
           Comparator.comparingInt((Outstanding each) -> each.failures).thenComparing(BY_TIME));
 
+  private final NavigableSet<Outstanding> ready = new TreeSet<>(BY_TIME);
+  private boolean wasByFailures;
   private boolean wasRetry;
 
   AttemptQueue(EngineService<?> service) {
@@ -95,16 +101,27 @@ final class AttemptQueue {
    * has come. New requests and retries alternate, so that neither kind can hold up the other.
    */
   Outstanding start(long now) {
-    while (!pausing.isEmpty() && pausing.first().dueAt <= now) {
-      ready.add(pausing.removeFirst());
-    }
+    endPauses(now);
     wasRetry = fresh.isEmpty() || (!wasRetry && nextRetry() <= now);
-    Outstanding request = wasRetry ? ready.removeFirst() : fresh.removeFirst();
-    if (wasRetry) {
-      budget.retryStarted(now);
-    }
+    Outstanding request = wasRetry ? startRetry(now) : fresh.removeFirst();
     request.dueAt = now + timeout;
     running.add(request);
+    return request;
+  }
+
+  private void endPauses(long until) {
+    while (!pausing.isEmpty() && pausing.first().dueAt <= until) {
+      ready.add(pausing.first());
+      readyByFailures.add(pausing.removeFirst());
+    }
+  }
+
+  private Outstanding startRetry(long now) {
+    wasByFailures = !wasByFailures;
+    Outstanding request = (wasByFailures ? readyByFailures : ready).first();
+    ready.remove(request);
+    readyByFailures.remove(request);
+    budget.retryStarted(now);
     return request;
   }
 
@@ -153,13 +170,13 @@ final class AttemptQueue {
     all.remove(request.id);
     pausing.remove(request);
     ready.remove(request);
+    readyByFailures.remove(request);
     if (running.remove(request) && request.failures > 0) {
       request.interrupt.run(); // The answer may be an earlier attempt's.
       budget.retryEnded(/* hasSucceeded= */ true);
     }
     if (budget.answered(/* hadFailed= */ request.failures > 0)) {
-      ready.addAll(pausing); // The outage is over, so nothing needs to wait any longer.
-      pausing.clear();
+      endPauses(NEVER); // The outage is over, so nothing needs to wait any longer.
     }
   }
 

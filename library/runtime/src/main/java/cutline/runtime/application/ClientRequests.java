@@ -41,7 +41,7 @@ public final class ClientRequests<M> {
 
     void add(CompletableFuture<M> caller) {
       callers.add(caller);
-      var _ = caller.whenComplete((_, _) -> callers.remove(caller));
+      var _ = caller.whenComplete((_, _) -> callers.removeIf(CompletableFuture::isDone));
     }
   }
 

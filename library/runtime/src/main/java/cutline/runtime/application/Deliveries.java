@@ -47,7 +47,7 @@ public final class Deliveries<M> {
   /**
    * Maximum length of {@link ArrivedMessage#inFlight}. Older snapshots are dropped from the list.
    */
-  private static final int MAX_IN_FLIGHT = 16;
+  static final int MAX_IN_FLIGHT = 16;
 
   /**
    * An undelivered message. Its {@code position} counts arrivals on all channels, and is its key in
@@ -287,13 +287,14 @@ public final class Deliveries<M> {
     for (int left = queue.size(); left > 0; left--) {
       Held<M> held = queue.removeLast();
       ArrivedMessage<M> each = held.arrival();
+      number -= each.entry() == 0 ? 1 : 0;
       queue.addFirst(
           each.entry() != 0
               ? held
               : new Held<>(
                   held.position(),
                   new ArrivedMessage<>(
-                      each.from(), --number, List.of(), each.bytes(), null, each.inFlight())));
+                      each.from(), number, List.of(), each.bytes(), null, each.inFlight())));
     }
   }
 

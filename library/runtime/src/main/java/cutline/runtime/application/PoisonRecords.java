@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
@@ -55,15 +56,17 @@ import org.jspecify.annotations.Nullable;
  * was dropped and no kept snapshot can bring it back. That holds because each such snapshot has a
  * <i>copy</i> of the record, which counts after a restore of that snapshot, and ends with it. A
  * client can repeat its request at any time, so a request's record needs no copies, and is never
- * dropped. Only {@link #MAX_REQUESTS} limits those.
+ * dropped. Only {@link #MAX_REQUESTS} limits those. There is one gap: an answer that a restore has
+ * brought back as a message has lost its request's id. If it fails only then, it can fail once more
+ * after a restore of a snapshot in which that request was open.
  *
  * <p>A crash leaves this behind:
  *
  * <ul>
  *   <li><b>Before the record's commit,</b> as when the JVM is killed: nothing. The cause runs
  *       again.
- *   <li><b>After it:</b> the record, without copies. The next process adds those in its first
- *       commit, before it can drop the cause or restore a snapshot.
+ *   <li><b>After it:</b> the record, without copies. The next process adds those no later than in
+ *       the commit that drops the cause, or restores a snapshot.
  *   <li><b>Later:</b> whatever was committed last. Records and copies change in the same commit as
  *       their causes and their snapshots.
  * </ul>
@@ -157,9 +160,13 @@ public final class PoisonRecords {
     return SUSPECT.equals(reason) ? null : reason;
   }
 
-  /** Returns whether a cause is a suspect, or is poison that an operator is retrying. */
-  boolean hasRecord(Trigger cause) {
-    return find(cause) != null;
+  /**
+   * Returns whether a cause is a suspect, or is poison that an operator is retrying. A request that
+   * is poison doesn't count, because it will only be refused.
+   */
+  boolean isSuspect(Trigger cause) {
+    String reason = find(cause);
+    return cause instanceof ClientRequest ? SUSPECT.equals(reason) : reason != null;
   }
 
   private @Nullable String find(Trigger cause) {
@@ -172,8 +179,8 @@ public final class PoisonRecords {
 
   private @Nullable String find(Stage stage) {
     String own = records.get(stage.key());
-    String name = own == null && restored != null ? stage.nameAfterRestore() : null;
-    return name == null || restored == null ? own : records.get(copyKey(restored, name));
+    String copy = own == null ? stage.countingCopyKey() : null;
+    return copy == null ? own : records.get(copy);
   }
 
   /** Returns the keys of the timers that have a record, or a copy that counts in this epoch. */
@@ -216,7 +223,15 @@ public final class PoisonRecords {
 
   /** Deletes the record of a message that an operator has dropped. Its copies stay. */
   void drop(ArrivedMessage<?> message) {
+    keep(message, /* isLeaving= */ true, new HashSet<>());
     stages(message).forEach(stage -> remove(stage.key()));
+  }
+
+  /** Completes the copies, because a restore is about to delete the messages' own records. */
+  public void beforeRestore() {
+    if (!records.isEmpty()) {
+      waiting.get().forEach(cause -> keep(cause, /* isLeaving= */ true, new HashSet<>()));
+    }
   }
 
   /** Like {@link #drop}, for timers. {@code isGone} gets each key, and whether it is poison. */
@@ -232,22 +247,29 @@ public final class PoisonRecords {
   /** If a waiting cause has a record, copies it to each snapshot that can bring the cause back. */
   void keep(Trigger cause) {
     if (!records.isEmpty()) {
-      keep(cause, new HashSet<>());
+      keep(cause, /* isLeaving= */ false, new HashSet<>());
     }
   }
 
-  private void keep(Trigger cause, Set<String> copies) {
+  /**
+   * Adds the copies' keys to {@code copies}. The restored snapshot's copy counts at once, and would
+   * also block innocent messages that are equal. So a restored message with a record of its own
+   * gets that copy only when it {@code isLeaving}.
+   */
+  private void keep(Trigger cause, boolean isLeaving, Set<String> copies) {
     for (Stage stage : stages(cause)) {
       String reason = find(stage);
-      if (reason != null) {
-        if (cause instanceof Timer) {
-          put(stage.key(), reason); // Unlike a copy, this still holds if the timer is set again.
-        }
-        for (String key : stage.copyKeys()) {
-          put(key, reason);
-          copies.add(key);
-        }
+      if (reason == null) {
+        continue;
       }
+      List<String> keys = stage.copyKeys();
+      if (cause instanceof Timer) {
+        put(stage.key(), reason); // Unlike a copy, this still holds if the timer is set again.
+      } else if (stage.isRestored() && !isLeaving && records.containsKey(stage.key())) {
+        keys.removeIf(key -> key.equals(stage.countingCopyKey()));
+      }
+      keys.forEach(key -> put(key, reason));
+      copies.addAll(keys);
     }
   }
 
@@ -260,7 +282,7 @@ public final class PoisonRecords {
       return;
     }
     Set<String> needed = new HashSet<>();
-    waiting.get().forEach(cause -> keep(cause, needed));
+    waiting.get().forEach(cause -> keep(cause, /* isLeaving= */ false, needed));
     kept.get().forEach(id -> needed.addAll(keys(copyKey(id, ""))));
     keys(StoreKey.POISON_COPY.key()).stream()
         .filter(key -> !needed.contains(key))
@@ -291,6 +313,16 @@ public final class PoisonRecords {
           : cause.poisonKey();
     }
 
+    boolean isRestored() {
+      return cause instanceof ArrivedMessage<?> message && message.isRestored();
+    }
+
+    /** Returns the key of the copy that counts in this epoch; {@code null} if none can. */
+    @Nullable String countingCopyKey() {
+      String name = restored == null ? null : nameAfterRestore();
+      return restored == null || name == null ? null : copyKey(restored, name);
+    }
+
     /**
      * Returns the name under which the restored snapshot may have a copy; {@code null} if a restore
      * can't have brought this cause back. A timer is the same only if it has the same time.
@@ -313,21 +345,21 @@ public final class PoisonRecords {
     }
 
     /**
-     * A message comes back only from the snapshots that have recorded it. A timer or an answer can
-     * come back from any, because a restored application may set it, or ask for it, again.
+     * A timer or an answer can come back from any snapshot, because a restored application may set
+     * it, or ask for it, again. A message comes back only from those that have recorded it. It
+     * remembers only the last few of them, and none from before a restore, so then all count.
      */
     List<String> copyKeys() {
       List<String> keys = new ArrayList<>();
       if (cause instanceof ArrivedMessage<?> message && !message.inFlight().isEmpty()) {
         String name = nameInFlight(message);
-        message.inFlight().forEach(id -> keys.add(copyKey(id, name)));
+        boolean knowsAll = message.inFlight().size() < Deliveries.MAX_IN_FLIGHT;
+        (knowsAll ? message.inFlight() : kept.get()).forEach(id -> keys.add(copyKey(id, name)));
       }
       String name = nameAfterRestore();
-      if (name != null && restored != null) {
-        keys.add(copyKey(restored, name));
-      }
-      if (name != null && !(cause instanceof ArrivedMessage<?> message && message.isRestored())) {
+      if (name != null) {
         kept.get().forEach(id -> keys.add(copyKey(id, name)));
+        Optional.ofNullable(countingCopyKey()).ifPresent(keys::add);
       }
       return keys;
     }

@@ -24,7 +24,6 @@ final class RetryBudget {
   private long gap = FIRST_GAP;
   private long gapEndsAt = AT_ONCE;
   private int running;
-  private boolean hasLastRetryFailed;
 
   /** Whether the credit has run out since a request last recovered from a failure. */
   private boolean isOutage;
@@ -36,10 +35,10 @@ final class RetryBudget {
 
   /**
    * Returns when the next retry may start. Retries that time out could fill the service's whole
-   * limit, so while they fail, they leave half of it to first attempts.
+   * limit, so they leave half of it to first attempts.
    */
   long nextRetry() {
-    if (hasLastRetryFailed && running >= Math.max(1, limit / 2)) {
+    if (running >= Math.max(1, limit / 2)) {
       return NEVER;
     }
     return credit > 0 ? AT_ONCE : gapEndsAt;
@@ -56,8 +55,7 @@ final class RetryBudget {
 
   void retryEnded(boolean hasSucceeded) {
     running--;
-    hasLastRetryFailed = !hasSucceeded;
-    isOutage |= hasLastRetryFailed && credit == 0;
+    isOutage |= !hasSucceeded && credit == 0;
   }
 
   /**

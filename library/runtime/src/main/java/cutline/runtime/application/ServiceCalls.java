@@ -109,7 +109,8 @@ final class ServiceCalls<M> {
   }
 
   boolean hasRunningAttempts(Deliveries<M> deliveries) {
-    return deliveries.accepts(name) && (queue.nextTimeout() != NEVER || !answers.isEmpty());
+    boolean hasRoom = !deliveries.isBlocked(name) || !deliveries.isFull(name);
+    return hasRoom && (queue.nextTimeout() != NEVER || !answers.isEmpty());
   }
 
   /**

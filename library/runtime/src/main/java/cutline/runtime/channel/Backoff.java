@@ -44,11 +44,7 @@ public final class Backoff {
     return timeout;
   }
 
-  long firstTimeout() {
-    return firstTimeout;
-  }
-
-  long longestPause() {
+  private long longestPause() {
     return timeout / PAUSES_PER_TIMEOUT;
   }
 

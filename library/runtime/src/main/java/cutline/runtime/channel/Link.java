@@ -74,7 +74,10 @@ public final class Link {
   /** When the {@link #RESERVATION_TIME} after the last connection ends. */
   private long reservedUntil = AT_ONCE;
 
-  /** When the current dial began; {@code NEVER} once it has led to a {@link #session}. */
+  /** Until when no pause exceeds {@link Backoff#SHORT_PAUSE}. */
+  private long hurriesUntil = AT_ONCE;
+
+  /** When the current dial began; {@code NEVER} if its duration says nothing about the next. */
   private long dialedAt = NEVER;
 
   /** The last few reasons for being disconnected that the log has shown; see {@link #addReason}. */
@@ -122,20 +125,33 @@ public final class Link {
   }
 
   /**
-   * Handles a probe from the peer, which shows that it is there. If the probe {@code isFromNew}
-   * process, the earlier failures say nothing about that one. Otherwise, we dial at once only if
-   * the last dial has reached nobody, or two processes that refuse each other would never pause.
+   * Dials at once if the last attempt has reached nobody, because the peer has just shown up. After
+   * other failures, we keep the pause, or two processes that refuse each other would never rest.
    */
-  void probed(boolean isFromNew, long now) {
-    if (isFromNew) {
-      backoff.resetPause();
-    }
-    if (state instanceof Idle && (isFromNew || isUnreachable)) {
+  void redialIfUnreachable() {
+    if (isUnreachable && state instanceof Idle) {
       state = new Idle(0);
-    } else if (isFromNew && state instanceof AwaitingHello(Session made, long deadline)) {
-      // We may be waiting for the process that this one has replaced.
-      state = new AwaitingHello(made, Math.min(deadline, now + backoff.firstTimeout()));
     }
+  }
+
+  /**
+   * Ends the pause, because a new process runs under the peer's name. If the peer {@code
+   * hasStandby} nodes, the process whose hello we await may be the one that has been replaced, so
+   * it gets no extra time.
+   */
+  void peerHasStarted(boolean hasStandby) {
+    if (state instanceof Idle) {
+      state = new Idle(0);
+    } else if (hasStandby && state instanceof AwaitingHello(Session made, long deadline)) {
+      state = new AwaitingHello(made, deadline - backoff.timeout() + Backoff.MIN_TIMEOUT);
+    }
+    backoff.resetPause();
+    dialedAt = NEVER;
+  }
+
+  /** Keeps the next pauses short, because the peer counts on hearing from us soon. */
+  void hurry(long now) {
+    hurriesUntil = now + RESERVATION_TIME;
   }
 
   /**
@@ -152,7 +168,7 @@ public final class Link {
 
   private void dialEnded(long now) {
     long pause = backoff.nextPause(dialedAt == NEVER ? 0 : now - dialedAt);
-    state = new Idle(now + (now < reservedUntil ? Math.min(pause, Backoff.SHORT_PAUSE) : pause));
+    state = new Idle(now + (now < hurriesUntil ? Math.min(pause, Backoff.SHORT_PAUSE) : pause));
   }
 
   void connected(Session made, long now) {
@@ -239,6 +255,7 @@ public final class Link {
     if (wasCurrent) {
       session = null;
       reservedUntil = now + RESERVATION_TIME;
+      hurry(now);
     }
     Offer offer = offer();
     if (wasDialed) {

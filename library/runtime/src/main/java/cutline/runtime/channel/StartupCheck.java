@@ -80,10 +80,11 @@ public final class StartupCheck {
   private static final long REFRESH_INTERVAL = Duration.ofSeconds(5).toNanos();
 
   /**
-   * A process of another system counts as gone once it hasn't been seen for this many of the
-   * longest pauses. If it were still running, it would have dialed several times by then.
+   * A process of another system counts as gone once it hasn't been seen for this many nanoseconds.
+   * If it were still running, it would have dialed several times by then, because it {@linkplain
+   * Link#hurry hurries}.
    */
-  private static final int OTHER_SYSTEM_PAUSES = 4;
+  private static final long OTHER_SYSTEM_TIMEOUT = 4 * Backoff.SHORT_PAUSE;
 
   /** What a peer has last said about this process. */
   private enum Answer {
@@ -361,12 +362,15 @@ public final class StartupCheck {
     if (!peer.isConnected()) {
       probe(peer.name()).hasOtherSystem = true;
       probe(peer.name()).otherSystemSeen = now;
+      probe(peer.name()).link.hurry(now);
+      peer.link().hurry(now);
     }
   }
 
   void connected(Peer peer) {
     probe(peer.name()).hasMet = true;
     probe(peer.name()).hasOtherSystem = false;
+    probe(peer.name()).link.backoff().connected();
   }
 
   void disconnected(Peer peer, long now) {
@@ -489,7 +493,7 @@ public final class StartupCheck {
       hellos.learnOfRestore(probe);
       boolean isOccupied = peer.isConnected() && peer.isOtherThan(probe);
       hellos.sendLast(session, hellos.to(peer.name()).setOccupied(isOccupied));
-      probe(peer.name()).probedBy(probe.getNonce(), peer, now);
+      probe(peer.name()).probedBy(probe.getNonce(), peer);
     }
   }
 
@@ -555,11 +559,15 @@ public final class StartupCheck {
       return name.equals(context.name());
     }
 
-    void probedBy(Long nonce, Peer peer, long now) {
-      boolean isNew = !nonce.equals(lastNonce);
+    void probedBy(Long nonce, Peer peer) {
+      for (Link each : List.of(peer.link(), link)) {
+        if (nonce.equals(lastNonce)) {
+          each.redialIfUnreachable();
+        } else {
+          each.peerHasStarted(/* hasStandby= */ addresses() > 1);
+        }
+      }
       lastNonce = nonce;
-      peer.link().probed(isNew, now);
-      link.probed(isNew, now);
     }
 
     /** Each dial looks up the peer's host names, so this number can change. */
@@ -622,7 +630,7 @@ public final class StartupCheck {
         remark = details;
       }
       lastContact = now;
-      hasOtherSystem &= now - otherSystemSeen < OTHER_SYSTEM_PAUSES * link.backoff().longestPause();
+      hasOtherSystem &= now - otherSystemSeen < OTHER_SYSTEM_TIMEOUT;
     }
   }
 

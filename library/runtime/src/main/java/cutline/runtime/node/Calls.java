@@ -33,6 +33,8 @@ final class Calls {
   /** The calls that wait for the start-up check. They have arrived before the others. */
   private final Deque<Held> held = new ArrayDeque<>();
 
+  private boolean isSuspectNext;
+
   Calls(NodeContext<?, ?> context, OwnerCheck ownerCheck) {
     this.context = context;
     this.ownerCheck = ownerCheck;
@@ -59,19 +61,28 @@ final class Calls {
     turn.repeat(() -> takeNext(invoker, now));
   }
 
-  /** Runs or holds the next call, and returns whether there was one. */
-  private boolean takeNext(ApplicationInvoker<?, ?> invoker, long now) {
-    if (holdEndsAt(now) <= now) {
-      run(held.remove().call(), invoker);
-      return true;
+  /** If a suspect has waited for a commit of its own, runs it before this step's other work. */
+  void runSuspect(ApplicationInvoker<?, ?> invoker, long now) {
+    if (isSuspectNext) {
+      isSuspectNext = false;
+      takeNext(invoker, now);
     }
-    Mail.Call call = queued.poll();
+  }
+
+  /** Runs or holds the next call, and returns whether it could. */
+  private boolean takeNext(ApplicationInvoker<?, ?> invoker, long now) {
+    boolean wasHeld = holdEndsAt(now) <= now;
+    Mail.Call call = wasHeld ? held.element().call() : queued.peek();
     if (call == null) {
       return false;
-    } else if (call.need() != Need.NOTHING && context.status().isWaiting()) {
-      held.add(new Held(call, now + StartupCheck.WAIT_TIMEOUT));
+    } else if (!wasHeld && call.need() != Need.NOTHING && context.status().isWaiting()) {
+      held.add(new Held(queued.remove(), now + StartupCheck.WAIT_TIMEOUT));
+    } else if (context.step().hasRunTransaction() && invoker.isSuspect(call.trigger())) {
+      // If their commit failed, this request would take the blame for the earlier transactions.
+      isSuspectNext = true;
+      return false;
     } else {
-      run(call, invoker);
+      run(wasHeld ? held.remove().call() : queued.remove(), invoker);
     }
     return true;
   }

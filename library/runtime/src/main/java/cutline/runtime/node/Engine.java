@@ -203,6 +203,7 @@ public final class Engine<S, M> {
     Transactions<S, M> transactions = epoch.transactions();
     context.step().beginRound();
     epoch.beginStep(now);
+    calls.runSuspect(transactions.invoker(), now);
     // A timer fires only once it is committed. If one had to wait for the last commit, fire it
     // before the mail: a call could set it again, and it would wait forever.
     if (transactions.timers().hasWaitedForCommit()) {
@@ -348,6 +349,7 @@ public final class Engine<S, M> {
    */
   private boolean startNextEpoch(RestoreProtocol.State.Decided restore) {
     RestoreProtocol.Attempt attempt = restore.attempt();
+    epoch.transactions().poison().beforeRestore();
     try {
       StoredProcess.restore(
           context.store(),

@@ -116,8 +116,8 @@ final class Epoch<S, M> {
       snapshots.resume(now);
     }
     if (mayDeliverStored) {
-      inboxes.runDue(
-          now); // The stored messages go before the calls that follow a start or restore.
+      // The stored messages go before the calls that follow a start or restore.
+      inboxes.runDue(now);
     }
   }
 

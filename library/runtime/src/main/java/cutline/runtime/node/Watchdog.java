@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends a process's heartbeat to its store and its peers, for as long as the engine makes progress.
  *
- * <p>If a handler hangs, the watchdog commits a {@linkplain Trigger poison record} for its message
- * or timer, and stops the heartbeat. The process then times out like one that has crashed, and a
- * standby can take over. A timeout only decides when the standby tries. Safety doesn't depend on
- * it, because the standby's claim on the store fences this process.
+ * <p>If a handler hangs, the watchdog commits a {@linkplain Trigger poison record} for its cause,
+ * and stops the heartbeat. The process then times out like one that has crashed, and a standby can
+ * take over. A timeout only decides when the standby tries. Safety doesn't depend on it, because
+ * the standby's claim on the store fences this process.
  *
  * <p>The watchdog counts its own checks instead of measuring time. Otherwise, a pause of the whole
  * JVM would look like a hang.
@@ -230,7 +230,7 @@ public final class Watchdog implements AutoCloseable {
     String culprit =
         activity.blame() instanceof Trigger trigger
             ? trigger.description()
-            : "its last messages and timers";
+            : "its last transactions";
     try {
       commitPoisonRecords(activity, "it has stopped an earlier process with " + cause);
       log.log(

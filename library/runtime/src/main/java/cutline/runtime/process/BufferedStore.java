@@ -19,6 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,10 +46,10 @@ public final class BufferedStore {
   private long bytes;
 
   /**
-   * The keys of the poison records written since the last commit. To use the list, synchronize on
-   * it.
+   * For each poison record that was written since the last commit, the value that it has replaced;
+   * {@code null} if there was none. To use the map, synchronize on it.
    */
-  private final List<String> poisonKeys = new ArrayList<>();
+  private final Map<String, byte @Nullable []> replacedByPoison = new TreeMap<>();
 
   public BufferedStore(Store store) {
     this(store, new Progress());
@@ -171,9 +173,10 @@ public final class BufferedStore {
     batch = new Batch();
     bytes = 0;
     await(() -> {
-      synchronized (poisonKeys) {
-        poisonKeys.forEach(all::delete);
-        poisonKeys.clear();
+      synchronized (replacedByPoison) {
+        replacedByPoison.keySet().removeAll(all.changes().keySet());
+        all.changes().putAll(replacedByPoison);
+        replacedByPoison.clear();
       }
       store.commit(all);
     });
@@ -182,18 +185,23 @@ public final class BufferedStore {
   /**
    * Commits the poison records for an activity's {@link Blame}, without any of the step's changes.
    * Any thread may call this. If the code was only slow and returns after all, the next commit
-   * deletes the records.
+   * undoes the records.
    */
   public void commitPoisonRecords(Progress.Activity activity, String reason)
       throws Store.StoreException {
     Blame blame = activity.blame();
-    synchronized (poisonKeys) {
+    synchronized (replacedByPoison) {
       if (blame != null && progress.current() == activity) {
         byte[] value = (blame instanceof Trigger ? reason : "").getBytes(StandardCharsets.UTF_8);
         Batch records = new Batch();
-        blame.poisonKeys().forEach(key -> records.put(key, value));
+        for (String key : blame.poisonKeys()) {
+          records.put(key, value);
+          replacedByPoison.put(key, null);
+        }
+        if (blame instanceof Trigger retried) { // Whatever has a record takes the blame alone.
+          store.scan(retried.poisonKey(), replacedByPoison::replace);
+        }
         store.commit(records);
-        poisonKeys.addAll(records.changes().keySet());
       }
     }
   }

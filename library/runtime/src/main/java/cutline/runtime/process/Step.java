@@ -18,6 +18,7 @@ public final class Step {
   private volatile @Nullable Thread thread;
   private long round;
   private long turnLength = MIN_TURN;
+  private boolean hasRunTransaction;
   private boolean mustCommit;
 
   Step(long now) {
@@ -42,6 +43,7 @@ public final class Step {
   /** Gives each kind of work a new {@link Turn}. A step does that again after a restore. */
   public void beginRound() {
     round++;
+    hasRunTransaction = false;
     mustCommit = false;
   }
 
@@ -61,6 +63,15 @@ public final class Step {
   /** Reports how many nanoseconds a commit has taken. */
   public void committedIn(long duration) {
     turnLength = Math.clamp(2 * duration, MIN_TURN, MAX_TURN);
+  }
+
+  public void ranTransaction() {
+    hasRunTransaction = true;
+  }
+
+  /** Returns whether this round's commit already has a transaction. */
+  public boolean hasRunTransaction() {
+    return hasRunTransaction;
   }
 
   /** Ends all turns, so that the last transaction shares its commit with no later one. */

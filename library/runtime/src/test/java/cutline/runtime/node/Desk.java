@@ -158,7 +158,7 @@ final class Desk extends KeyedStateTest.Texts {
   <T extends @Nullable Object> T call(Function<NodeAccess<String, String>, T> action) {
     CompletableFuture<T> result = engine.call(Need.CURRENT_STATE, action);
     settle();
-    return result.resultNow();
+    return result.isDone() ? result.resultNow() : call(action); // The node has stopped meanwhile.
   }
 
   void run(Consumer<NodeAccess<String, String>> action) {

@@ -231,14 +231,41 @@ class PoisonTest {
   }
 
   @Test
-  void aSuspectRequestSharesItsCommitWithNoLaterOne() throws Store.StoreException {
+  void aSuspectRequestCommitsAlone() throws Store.StoreException {
     store(StoreKey.POISON_REQUEST.key("suspect"), "");
     desk.restart();
     List<List<String>> commits = new ArrayList<>();
     desk.store.onCommit(() -> commits.add(List.copyOf(desk.handled)));
+    var _ = desk.request("a", new CompletableFuture<>());
     var _ = desk.request("suspect", new CompletableFuture<>());
-    var _ = request("innocent");
-    assertThat(commits).containsExactly(List.of("suspect"), List.of("suspect", "innocent"));
+    var _ = request("b");
+    assertThat(commits).map(List::getLast).containsExactly("a", "suspect", "b");
+  }
+
+  @Test
+  void refusingABlockedKeyHoldsUpNoTimer() throws Store.StoreException {
+    store(StoreKey.POISON_REQUEST.key("bad"), "it fails");
+    desk.restart();
+    desk.setTimer("due", ++desk.now + 1);
+    desk.now++;
+    var refused = desk.request("bad", new CompletableFuture<>());
+    desk.step();
+    assertThat(refused).isCompletedExceptionally();
+    assertThat(desk.handled).containsExactly("due");
+  }
+
+  @Test
+  void aMessageThatFailsOnlyAfterARestoreIsBlockedInTheOtherSnapshots() {
+    poison(Cause.MESSAGE, "first");
+    desk.run(access -> access.send("A", "second"));
+    SnapshotId older = desk.snapshot();
+    desk.restore(desk.snapshot());
+    desk.fatal.add("second");
+    dropAll();
+    desk.restore(older);
+    dropAll();
+    assertThat(desk.stops).isEqualTo(2);
+    assertThat(desk.handled).isEmpty();
   }
 
   @Test

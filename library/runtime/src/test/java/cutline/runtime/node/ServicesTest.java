@@ -91,8 +91,22 @@ class ServicesTest {
             attempt.fail();
           }
         };
-    desk.advance(Duration.ofMillis(1_250));
+    desk.advance(Duration.ofMillis(2_250));
     assertThat(desk.handled).containsExactly("good");
+  }
+
+  @Test
+  void newFailuresDoNotStarveAnOldRequest() {
+    desk.service = Desk.Attempt::fail;
+    desk.ask("old");
+    for (int second = 0; second < 200; second++) {
+      if (second == 30) {
+        desk.attempted.clear();
+      }
+      askFor("new" + second + "-", 2);
+      desk.advance(Duration.ofSeconds(1));
+    }
+    assertThat(desk.attempted).contains("old");
   }
 
   @Test
@@ -107,6 +121,14 @@ class ServicesTest {
               attempt.answer();
             }
           };
+      if (i % 5 == 0) { // A retry that succeeds must not change that.
+        var answering = desk.service;
+        desk.service = Desk.Attempt::fail;
+        desk.ask("good-retry" + i);
+        desk.service = answering;
+        desk.advance(Duration.ofSeconds(15));
+        assertThat(desk.handled).endsWith("good-retry" + i);
+      }
       desk.ask("good" + i);
       assertThat(desk.handled).endsWith("good" + i);
       desk.advance(Duration.ofSeconds(1));

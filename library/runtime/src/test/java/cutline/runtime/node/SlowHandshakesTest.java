@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Starts a new system on one slow processor, in virtual time. Each dial needs some of that
  * processor's time, and the running dials share it. A dial that times out has wasted its share.
+ * Each process also stalls at random, which delays its hellos.
  */
 class SlowHandshakesTest {
 
@@ -96,7 +97,7 @@ class SlowHandshakesTest {
     }
     while (!engines.stream().allMatch(Engine::isVerified)) {
       assertThat(Duration.ofNanos(now)).isLessThan(Duration.ofMinutes(5));
-      engines.stream().filter(_ -> random.nextBoolean()).forEach(engine -> engine.step(now));
+      engines.stream().filter(_ -> random.nextInt(3) == 0).forEach(engine -> engine.step(now));
       now += TICK;
       long share = TICK / Math.max(1, running.size());
       running.removeIf(dial -> dial.advance(share));
