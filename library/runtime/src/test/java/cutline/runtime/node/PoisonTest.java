@@ -67,10 +67,8 @@ class PoisonTest {
     while (blocked() > 0) {
       desk.run(access -> {
         access.blockedMessages().forEach(message -> access.drop(message.id()));
-        access
-            .blockedTimers()
-            .keySet()
-            .forEach(access.keyedState(DueTime.MAP, DueTime.class)::remove);
+        var timers = access.keyedState(DueTime.MAP, DueTime.class);
+        access.blockedTimers().keySet().forEach(key -> timers.remove(key));
       });
     }
   }
