@@ -24,6 +24,7 @@ final class Grader {
   private final @Nullable Sandbox sandbox;
   private Settings settings;
   private boolean hasStarted;
+  private boolean isUnderstood;
   private int minInterval;
 
   private String fileEnd = "";
@@ -96,8 +97,9 @@ final class Grader {
     }
     RoundResult result = null;
     for (Settings attempt : attempts) {
-      try (RoundRun run = new RoundRun(round, attempt, sandbox)) {
+      try (RoundRun run = new RoundRun(round, attempt, sandbox, isUnderstood)) {
         RoundResult next = run.run(fileEnd, minInterval, separatesMessages);
+        isUnderstood = next.isUnderstood();
         String how = attempt.equals(settings) ? "on a second try" : "without the interval";
         result = result == null ? next : result.then(how, next);
         if (!run.isFalseStart()) {

@@ -34,6 +34,7 @@ final class RoundRun implements AutoCloseable {
 
   private final Round round;
   private final Settings settings;
+  private final boolean wasUnderstood;
   private final @Nullable Sandbox sandbox;
   private final Path directory;
   private final Path file;
@@ -42,10 +43,12 @@ final class RoundRun implements AutoCloseable {
   private final List<StudentProgram> programs = new ArrayList<>();
   private volatile @Nullable Proxy proxy;
 
-  RoundRun(Round round, Settings settings, @Nullable Sandbox sandbox) throws IOException {
+  RoundRun(Round round, Settings settings, @Nullable Sandbox sandbox, boolean wasUnderstood)
+      throws IOException {
     this.round = round;
     this.settings = settings;
     this.sandbox = sandbox;
+    this.wasUnderstood = wasUnderstood;
     this.directory = sandbox == null ? Path.of("").toAbsolutePath() : sandbox.submission();
     this.file = Files.createTempFile("branches", ".txt");
     file.toFile().setReadable(true, false); // The programs may run as another user.
@@ -146,7 +149,8 @@ final class RoundRun implements AutoCloseable {
 
   private RoundResult judge(Traffic traffic) {
     List<Program> states = programs.stream().map(StudentProgram::state).toList();
-    return new RoundResult(round, traffic, states, settings.timeout(), settings.orderedChannels());
+    return new RoundResult(
+        round, traffic, states, settings.timeout(), settings.orderedChannels(), wasUnderstood);
   }
 
   @Override

@@ -62,6 +62,15 @@ final class Audit {
     return (int) snapshots.complete.stream().filter(rightParts::containsAll).count();
   }
 
+  /** An amount that is only right once we skip its label doesn't count. */
+  boolean hasExactMoneyInFlight() {
+    return snapshots.complete.stream()
+        .filter(rightParts::containsAll)
+        .flatMap(List::stream)
+        .anyMatch(
+            part -> part.entries.equals(part.listed) && part.inFlight().findAny().isPresent());
+  }
+
   /** Returns what a branch probably counted. */
   Explanation explanation(Part part) {
     return Optional.ofNullable(explanations.get(part))

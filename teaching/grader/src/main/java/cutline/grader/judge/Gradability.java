@@ -47,9 +47,12 @@ final class Gradability {
     }
   }
 
-  /** Returns why the bank can't be graded, given the {@code faults} that it seems to have. */
+  /**
+   * Returns why the bank can't be graded, given the {@code faults} that it seems to have. {@code
+   * isUnderstood} is {@link RoundResult#isUnderstood}.
+   */
   static Optional<String> reason(
-      Round round, Audit audit, List<Program> programs, List<Fault> faults) {
+      Round round, Audit audit, List<Program> programs, List<Fault> faults, boolean isUnderstood) {
     Traffic traffic = audit.snapshots.traffic;
     if (traffic.sent(Kind.INIT_BRANCH).isEmpty()) {
       return unreadable(traffic, "InitBranch", MAX_UNKNOWN, _ -> true)
@@ -64,7 +67,7 @@ final class Gradability {
             .map(Program::output)
             .collect(Collectors.joining());
     Optional<String> doubt = new Decoding(round, audit.snapshots, output).doubt();
-    if (doubt.isPresent()) {
+    if (doubt.isPresent() && !isUnderstood) {
       return doubt.map(
           "Cutline may have misread its messages; compare %s with Cutline's bank.proto"::formatted);
     }

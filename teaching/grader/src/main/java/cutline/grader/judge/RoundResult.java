@@ -59,6 +59,7 @@ public final class RoundResult {
   private final Standstill standstill;
   private final boolean hasBacklog;
   private final boolean hasStopped;
+  private final boolean isUnderstood;
 
   /** Whether a program gave up waiting, which a delay of ours may have caused. */
   private boolean hasTimedOut;
@@ -68,13 +69,15 @@ public final class RoundResult {
    *
    * @param timeout the longest time for a round. A branch gets a third of it to answer a message.
    * @param orderedChannels whether {@code channel_state} must have the order of {@code InitBranch}
+   * @param wasUnderstood whether {@link #isUnderstood} was true for an earlier round
    */
   public RoundResult(
       Round round,
       Traffic traffic,
       List<Program> programs,
       Duration timeout,
-      boolean orderedChannels) {
+      boolean orderedChannels,
+      boolean wasUnderstood) {
     this.round = round;
     this.traffic = traffic;
     this.programs = programs;
@@ -90,7 +93,12 @@ public final class RoundResult {
     // Without a disturbance, a backlog is short, and matters only if it explains a fault.
     this.hasBacklog = standstill.hasBacklog() && (round.isDisturbed() || !faults.isEmpty());
     this.hasStopped = stop.isPresent() || standstill.hasEnded() || hasBacklog;
-    this.ungradable = Gradability.reason(round, audit, programs, faults);
+    // If we read every amount as twice its value, only the total shows it.
+    this.isUnderstood =
+        wasUnderstood
+            || (audit.hasExactMoneyInFlight()
+                && snapshots.opening().equals(Optional.of(round.total())));
+    this.ungradable = Gradability.reason(round, audit, programs, faults, isUnderstood);
     isOutputChecked &= ungradable.isEmpty();
     this.falseStart =
         Gradability.falseStart(programs, faults)
@@ -263,6 +271,14 @@ public final class RoundResult {
   /** Whether the bank can't be graded in any round. */
   public boolean isUngradable() {
     return ungradable.isPresent();
+  }
+
+  /**
+   * Whether this round or an earlier one had an exact snapshot with money in flight. That shows
+   * that Cutline reads the bank's messages correctly.
+   */
+  public boolean isUnderstood() {
+    return isUnderstood;
   }
 
   /** Whether further rounds would show nothing more. */

@@ -41,11 +41,14 @@ class GradabilityTest {
     int amount = 20_001;
     int recorded = amount;
     boolean prints = true;
+    int lostInSecond;
+    boolean wasUnderstood;
 
     RoundResult run() {
       int share = (int) Round.PAIR.total() / 2;
       List<ByteString> all = List.of(fields(A, "127.0.0.1", 1), fields(B, "127.0.0.1", 2));
       Script script = new Script(parse(Kind.INIT_BRANCH, fields(opening.apply(share), all)), A, B);
+      script.wasUnderstood = wasUnderstood;
       StringBuilder output = new StringBuilder();
       for (int id = 1; id <= 2; id++) {
         Message money = script.send(B, A, parse(Kind.TRANSFER, transfer.apply(amount)));
@@ -54,7 +57,7 @@ class GradabilityTest {
         script.arrive(money, script.send(B, A, parse(Kind.MARKER, marker.apply(id))));
         for (String branch : List.of(A, B)) {
           int dollars = branch.equals(A) ? share + (id - 1) * amount : share - id * amount;
-          int inFlight = branch.equals(A) ? recorded : 0;
+          int inFlight = branch.equals(A) ? recorded - (id - 1) * lostInSecond : 0;
           ByteString part =
               fields(
                   id, balance.apply(dollars), channel.apply(inFlight), fourthField.apply(inFlight));
@@ -161,6 +164,19 @@ class GradabilityTest {
   static Stream<Named<Bank>> mistakes() {
     return Stream.of(
         bank("nothing recorded", bank -> bank.recorded = 0),
+        bank(
+            "with an unknown field, after an exact snapshot",
+            bank -> {
+              bank.fourthField = _ -> 7;
+              bank.lostInSecond = 1;
+            }),
+        bank(
+            "with an unknown field, after an exact round",
+            bank -> {
+              bank.fourthField = _ -> 7;
+              bank.recorded = 0;
+              bank.wasUnderstood = true;
+            }),
         bank("recorded twice", bank -> bank.recorded = 2 * bank.amount),
         bank(
             "an amount that looks like text",
@@ -190,5 +206,6 @@ class GradabilityTest {
     RoundResult result = bank.run();
     assertThat(result.ungradable).isEmpty();
     assertThat(result.audit.exact()).isEqualTo(2);
+    assertThat(result.isUnderstood()).isTrue();
   }
 }

@@ -31,6 +31,7 @@ final class Script {
   final List<Occurrence> occurrences = new ArrayList<>();
   boolean orderedChannels;
   boolean usesPorts;
+  boolean wasUnderstood;
 
   private final List<String> branches;
   private final List<Event> events = new ArrayList<>();
@@ -133,7 +134,8 @@ final class Script {
             hangUps,
             usesPorts,
             false);
-    return new RoundResult(round, traffic, programs, Duration.ofMinutes(1), orderedChannels);
+    return new RoundResult(
+        round, traffic, programs, Duration.ofMinutes(1), orderedChannels, wasUnderstood);
   }
 
   Audit audit() {
