@@ -67,9 +67,10 @@ record PostgresUrl(String address, DataSource source, Schema schema) {
           PGProperty.CHANNEL_BINDING, "PGCHANNELBINDING",
           PGProperty.REQUIRE_AUTH, "PGREQUIREAUTH");
 
-  /** These make libpq reject servers to which the driver would send the password. */
+  /** These can make libpq reject servers to which the driver would send the password. */
   private static final Pattern UNENFORCEABLE =
-      Pattern.compile("PGSSLCRL(DIR)?=.+|PGSSLMINPROTOCOLVERSION=TLSv1.3|PGGSSENCMODE=require");
+      Pattern.compile(
+          "(PGSSLCRL(DIR)?|PGSERVICE)=.+|PGREQUIRESSL=1.*|PGSSLMINPROTOCOLVERSION=(?i:TLSv1.3)|PGGSSENCMODE=require");
 
   static PostgresUrl parse(String text, Map<String, String> variables) throws CommandException {
     Matcher password = PASSWORD.matcher(text.replace("_", ""));
@@ -118,8 +119,7 @@ record PostgresUrl(String address, DataSource source, Schema schema) {
   private static Map<PGProperty, String> settings(Matcher url) throws CommandException {
     Map<PGProperty, String> settings = new EnumMap<>(PGProperty.class);
     if (url.group("user") != null) {
-      settings.put(
-          PGProperty.USER, URLDecoder.decode(url.group("user").replace("+", "%2B"), UTF_8));
+      settings.put(PGProperty.USER, decoded(url.group("user")));
     }
     for (String each :
         url.group("parameters") == null ? new String[0] : url.group("parameters").split("&", -1)) {
@@ -128,9 +128,14 @@ record PostgresUrl(String address, DataSource source, Schema schema) {
       if (!parameter.matches() || (each.contains("@") && named(parameter.group(1)).isEmpty())) {
         throw invalid();
       }
-      settings.put(property(parameter.group(1), ""), URLDecoder.decode(parameter.group(2), UTF_8));
+      settings.put(property(parameter.group(1), ""), decoded(parameter.group(2)));
     }
     return settings;
+  }
+
+  /** For libpq, a plus sign is no blank. */
+  private static String decoded(String text) {
+    return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
   }
 
   /** The driver reads these files, too, but rejects libpq's spelling, and doesn't say why. */

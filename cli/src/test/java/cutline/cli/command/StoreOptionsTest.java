@@ -88,6 +88,7 @@ class StoreOptionsTest {
           """
           ca                   | sslmode=require&sslrootcert=~/ca     | A=                   | verify-ca
           ca                   | sslmode=require                      | PGSSLROOTCERT=~/ca   | verify-ca
+          c+a                  | sslrootcert=~/c+a                    | A=                   | verify-ca
           ca                   | sslrootcert=~/ca                     | A=                   | verify-ca
           ca                   | sslmode=verify-full&sslrootcert=~/ca | A=                   | verify-full
           ca                   | sslmode=disable&sslrootcert=~/ca     | A=                   | disable
@@ -149,6 +150,9 @@ class StoreOptionsTest {
           service=none             | A=                              | .pg_service.conf has no section
           user=bank                | PGSSLCRL=a                      | can't obey PGSSLCRL
           user=bank                | PGSSLMINPROTOCOLVERSION=TLSv1.3 | can't obey PGSSLMINPROTOCOLVERSION
+          user=bank                | PGSSLMINPROTOCOLVERSION=tlsv1.3 | can't obey PGSSLMINPROTOCOLVERSION
+          user=bank                | PGREQUIRESSL=1                  | can't obey PGREQUIRESSL
+          user=bank                | PGSERVICE=crl                   | can't obey PGSERVICE
           sslmode=verify-full      | A=                              | root.crl
           sslmode=require          | PGSSLROOTCERT=system            | needs sslmode=verify-full
           """)

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -23,8 +24,7 @@ import java.util.stream.Stream;
  *
  * <p>Unless its settings have an {@code sslmode}, a database that isn't on a loopback address needs
  * TLS with channel binding. The server then has to prove that it knows the password before it gets
- * any data, and its certificate may be self-signed. As in {@code psql}, the certificate is checked
- * if there is a root certificate.
+ * any data, and its certificate may be self-signed.
  *
  * @param name its name in the configuration
  * @param hosts one or more of {@code host:port}
@@ -66,9 +66,10 @@ public record Database(
           "sslkey", "PGSSLKEY",
           "ApplicationName", "PGAPPNAME");
 
-  /** These make libpq reject servers to which the driver would send the password. */
+  /** These can make libpq reject servers to which the driver would send the password. */
   private static final Pattern UNENFORCEABLE =
-      Pattern.compile("PGSSLCRL(DIR)?=.+|PGSSLMINPROTOCOLVERSION=TLSv1.3|PGGSSENCMODE=require");
+      Pattern.compile(
+          "(PGSSLCRL(DIR)?|PGSERVICE)=.+|PGREQUIRESSL=1.*|PGSSLMINPROTOCOLVERSION=(?i:TLSv1.3)|PGGSSENCMODE=require");
 
   /** Copies the collections, and adds the default settings for TLS. */
   @JsonCreator(mode = JsonCreator.Mode.DISABLED)
@@ -78,6 +79,8 @@ public record Database(
     for (String key : List.of("sslmode", "sslrootcert", "channelBinding", "requireAuth")) {
       settings.remove(key, "");
     }
+    // The driver ignores the case, but libpq doesn't.
+    settings.computeIfPresent("sslmode", (_, mode) -> mode.toLowerCase(Locale.ROOT));
     if (!settings.containsKey("sslmode") && !hosts.stream().allMatch(LOOPBACK.asMatchPredicate())) {
       settings.put("sslmode", "require");
       settings.putIfAbsent("channelBinding", "require");
@@ -87,7 +90,9 @@ public record Database(
 
   /**
    * {@return the database that a URL names} Variables such as {@code PGPASSWORD} fill in what it
-   * lacks.
+   * lacks. As in {@code psql}, {@code require} also checks the certificate if there is a root
+   * certificate. The constructor doesn't do that, so give it {@code verify-ca} or {@code
+   * verify-full}.
    *
    * @param name its name in the configuration
    * @param url as in {@code postgresql://USER@HOST:5432/DATABASE}

@@ -23,6 +23,8 @@ class DatabaseTest {
         .containsEntry("sslmode", "verify-ca")
         .containsEntry("sslrootcert", roots.toString())
         .containsEntry("channelBinding", "require");
+    assertThat(Database.parse("a", URL + "?sslmode=REQUIRE", environment).settings())
+        .containsEntry("sslmode", "verify-ca");
 
     Files.createFile(own.resolve("root.crl"));
     assertThatThrownBy(() -> Database.parse("a", URL, environment))
@@ -34,7 +36,9 @@ class DatabaseTest {
   void aVariableIsObeyedOrRefused() {
     assertThat(Database.parse("a", URL, Map.of("PGREQUIREAUTH", "scram-sha-256")).settings())
         .containsEntry("requireAuth", "scram-sha-256");
-    assertThatThrownBy(() -> Database.parse("a", URL, Map.of("PGSSLCRL", "revoked")))
-        .hasMessageContaining("PGSSLCRL");
+    Map.of("PGSSLCRL", "revoked", "PGSSLMINPROTOCOLVERSION", "tlsv1.3", "PGSERVICE", "shop")
+        .forEach((variable, value) ->
+            assertThatThrownBy(() -> Database.parse("a", URL, Map.of(variable, value)))
+                .hasMessageContaining(variable));
   }
 }
