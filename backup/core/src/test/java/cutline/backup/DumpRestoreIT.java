@@ -405,6 +405,7 @@ class DumpRestoreIT {
         CREATE FUNCTION read() RETURNS bigint LANGUAGE plpgsql AS 'BEGIN RETURN (TABLE public.plot); END';
         CREATE MATERIALIZED VIEW copied AS TABLE ids; CREATE MATERIALIZED VIEW again AS TABLE copied;
         CREATE MATERIALIZED VIEW hidden AS SELECT read(); CREATE MATERIALIZED VIEW local AS SELECT 1;
+        CREATE MATERIALIZED VIEW shown AS TABLE hidden;
         CREATE MATERIALIZED VIEW linked AS SELECT * FROM dblink('%s', 'TABLE plot') t (id bigint);
         ALTER ROLE backup SUPERUSER
         """
@@ -416,9 +417,22 @@ class DumpRestoreIT {
         String.join("\n", servers.restore(servers.take(), SUPERUSER))
             .replaceFirst("(?s).*run: (REFRESH[^\n]*).*", "$1");
     assertThat(Fixture.sql(source, "SELECT last_value FROM calls")).isEqualTo(calls);
-    assertThat(note).contains("copied", "again", "hidden", "linked").doesNotContain("local");
+    assertThat(note)
+        .contains("copied", "again", "hidden", "shown", "linked")
+        .doesNotContain("local");
     servers.inTarget(SUPERUSER, note);
     servers.assertSame();
+  }
+
+  @Test
+  void anyOtherFailedRefreshFailsTheLoad() throws Exception {
+    servers.inSource(
+        OWNER,
+        """
+        CREATE TABLE sale AS SELECT 1 AS n; CREATE MATERIALIZED VIEW inverse AS SELECT 1 / n FROM sale;
+        UPDATE sale SET n = 0
+        """);
+    assertThat(servers.acceptFailedLoad(servers.take(), SUPERUSER)).contains("division by zero");
   }
 
   @Test

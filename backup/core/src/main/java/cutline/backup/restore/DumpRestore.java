@@ -258,7 +258,7 @@ final class DumpRestore {
     // A materialized view may convert money, which needs the real currency. Event triggers come
     // last, because a refresh would fire them, and they may write rows.
     PgRestore unpinned = new PgRestore(new PostgresTool(target, server.version()), dump);
-    new Refreshes(selection, findings).run(unpinned, jobs);
+    errors.addAll(new Refreshes(selection, findings).run(unpinned, jobs));
     errors.addAll(load(triggers, 1));
     if (!errors.isEmpty()) {
       errors.add(

@@ -5,13 +5,13 @@ import cutline.backup.model.Database;
 import cutline.backup.postgres.PostgresTool;
 import cutline.backup.postgres.Session;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Fills the materialized views. A backup doesn't have their rows, so the restored data is complete
- * without them. A view that reads another server is left to the user, because that server may be
- * down, not restored yet, or in production while this is only a trial.
+ * Fills the materialized views. A view that reads another server is left to the user, because that
+ * server may be down, not restored yet, or in production while this is only a trial.
  */
 record Refreshes(Selection selection, Findings findings) {
 
@@ -39,14 +39,19 @@ record Refreshes(Selection selection, Findings findings) {
    */
   private static final String RESTRICTION = "restrict_nonsystem_relation_kind";
 
+  private static final String RESTRICTED = "access to non-system foreign table is restricted";
+
   private static final String UNPOPULATED =
       """
       SELECT type || ' ' || identity FROM pg_class, pg_identify_object(tableoid, oid, 0)
       WHERE NOT relispopulated
       """;
 
-  /** {@code pgRestore} connects to the target. */
-  void run(PgRestore pgRestore, int jobs)
+  /**
+   * Returns the errors, except those from the views that are left to the user. {@code pgRestore}
+   * connects to the target.
+   */
+  List<String> run(PgRestore pgRestore, int jobs)
       throws BackupException, IOException, InterruptedException {
     Database target = pgRestore.tool().database();
     Set<String> remote;
@@ -58,9 +63,15 @@ record Refreshes(Selection selection, Findings findings) {
     }
     Contents local =
         selection.contents().refreshes().filter(entry -> !remote.contains(selection.name(entry)));
-    new PgRestore(new PostgresTool(target, pgRestore.tool().version()), pgRestore.dump())
-        .load(local, jobs, findings)
-        .forEach(findings::note);
+    List<String> errors =
+        new ArrayList<>(
+            new PgRestore(new PostgresTool(target, pgRestore.tool().version()), pgRestore.dump())
+                .load(local, jobs, findings));
+    if (errors.removeIf(error -> error.contains(RESTRICTED)) || !remote.isEmpty()) {
+      errors.removeIf(error ->
+          error.contains("has not been populated") || error.contains("errors ignored on restore"));
+    }
+    return errors;
   }
 
   /** Names the views that were populated in the saved database, but aren't in this one. */
