@@ -30,7 +30,8 @@ record Contents(List<Entry> entries) {
   /**
    * One step of a load.
    *
-   * @param catalog the catalog of the object that it creates; 0 if it creates none
+   * @param catalog the catalog of the object that it creates; 0 if it creates none, or only a shell
+   *     type
    * @param oid that object, or the table that it fills; 0 for comments, ACLs and the like
    * @param label its kind, schema, name and owner, as in {@code TABLE DATA public sale app}
    * @param needs the ids of the entries that must come first
@@ -130,7 +131,7 @@ record Contents(List<Entry> entries) {
         entries.stream()
             .takeWhile(entry ->
                 entry.catalog() != PG_CLASS && !entry.isTableData() && !entry.is("SEQUENCE SET"))
-            .filter(Entry::creates)
+            .filter(entry -> entry.creates() || !entry.is("ACL"))
             .toList());
   }
 
