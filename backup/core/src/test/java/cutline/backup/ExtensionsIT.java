@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A backup doesn't succeed without the data in an extension's tables, and a restore brings back
@@ -128,7 +130,7 @@ class ExtensionsIT {
       CREATE TABLE team (name text PRIMARY KEY); INSERT INTO team VALUES ('app'), ('other');
       CREATE FUNCTION reject() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE division_by_zero; END';
       ALTER TABLE spatial_ref_sys DROP CONSTRAINT spatial_ref_sys_srid_check, DROP proj4text,
-        ALTER auth_name TYPE text, ADD team text DEFAULT 'other' REFERENCES team, ADD "a mood" mood,
+        ALTER auth_name TYPE text, ADD team text NOT NULL DEFAULT 'other' REFERENCES team, ADD "a mood" mood,
         ADD twice integer GENERATED ALWAYS AS (2 * srid) STORED, ADD CHECK (team <> ''),
         ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY, REPLICA IDENTITY FULL, SET (fillfactor = 70);
       INSERT INTO spatial_ref_sys (srid, team) VALUES (1000001, 'app'), (1000002, 'other');
@@ -147,6 +149,11 @@ class ExtensionsIT {
       ALTER TABLE topology.layer ADD n integer GENERATED ALWAYS AS IDENTITY;
       SELECT setval('topology.layer_n_seq', 7);
       ALTER SEQUENCE topology.topology_id_seq INCREMENT 2;
+      ALTER TABLE topology.layer ADD m serial;
+      CREATE TABLE named (name varchar); ALTER TABLE topology.topology INHERIT named;
+      CREATE EXTENSION dict_int; ALTER TEXT SEARCH DICTIONARY intdict (maxlen = 3);
+      CREATE EXTENSION earthdistance CASCADE; ALTER DOMAIN earth ADD CHECK (VALUE IS NOT NULL);
+      COMMENT ON FUNCTION postgis_version() IS 'ours';
       ALTER VIEW geometry_columns SET (security_barrier);
       ALTER FUNCTION postgis_version() SECURITY DEFINER; ALTER FUNCTION postgis_version() OWNER TO app
       """;
@@ -172,7 +179,25 @@ class ExtensionsIT {
         .containsExactly("1000001");
     assertThat(servers.inTarget(SUPERUSER, "SELECT last_value FROM topology.layer_n_seq"))
         .containsExactly("7");
-    assertThat(definitions(servers.target)).isEqualTo(definitions(servers.source));
+    assertThat(servers.inTarget(SUPERUSER, "SELECT team FROM spatial_ref_sys WHERE srid = 4326"))
+        .containsExactly("other");
+    assertThat(definitions(servers.target)).containsExactlyElementsOf(definitions(servers.source));
+  }
+
+  @Test
+  void lostValuesInTheScriptsRowsFailTheLoad() throws Exception {
+    requirePostgis();
+    servers.inSource(
+        SUPERUSER,
+        """
+        CREATE EXTENSION postgis; CREATE TABLE sale (); ALTER TABLE spatial_ref_sys RENAME proj4text TO proj;
+        ALTER TABLE spatial_ref_sys ADD "a note" text; UPDATE spatial_ref_sys SET "a note" = 'x' WHERE srid = 4326
+        """);
+    Backup backup = servers.take();
+    assertThat(servers.acceptFailedLoad(backup, SUPERUSER))
+        .contains("values of proj, \"a note\" in");
+    servers.inTarget(SUPERUSER, "UPDATE spatial_ref_sys SET proj = proj4text");
+    servers.restore(backup, SUPERUSER);
   }
 
   @Test
@@ -207,8 +232,117 @@ class ExtensionsIT {
         .contains("make it again: ALTER TABLE public.spatial_ref_sys ADD CONSTRAINT mine");
     assertThat(servers.inTarget(OWNER, "SELECT srid FROM spatial_ref_sys")).isEmpty();
     assertThat(servers.restore(backup, SUPERUSER))
-        .anyMatch(note -> note.endsWith(": function public.postgis_version()"));
+        .anyMatch(note -> note.endsWith("spatial_ref_sys, function public.postgis_version()"));
     assertThat(servers.inTarget(SUPERUSER, "SELECT conname FROM pg_constraint")).contains("theirs");
+  }
+
+  /** Stands in for an extension's script, which only an administrator could install. */
+  private static final String JOBS =
+      """
+      CREATE TABLE job (id integer, team text); ALTER EXTENSION hstore ADD TABLE job;
+      UPDATE pg_extension SET extconfig = ARRAY['job'::regclass::oid], extcondition = '{""}'
+        WHERE extname = 'hstore';
+      """;
+
+  /** The source gets an old version of an extension, and the target already has the latest. */
+  private Backup takeForAnotherVersion(String inSource, String inTarget) throws Exception {
+    servers.inSource(SUPERUSER, "CREATE EXTENSION hstore VERSION '1.4';" + JOBS + inSource);
+    servers.inSource(OWNER, "CREATE TABLE sale ()");
+    servers.createTarget("OWNER app");
+    servers.inTarget(SUPERUSER, "CREATE EXTENSION hstore;" + JOBS + inTarget);
+    return servers.take();
+  }
+
+  @Test
+  void aRoleDoesNotGetTheFunctionThatHasItsOwnFunctionsName() throws Exception {
+    servers.inSource(
+        OWNER,
+        """
+        CREATE EXTENSION hstore VERSION '1.4'; CREATE TABLE sale ();
+        CREATE FUNCTION hstore_hash_extended(hstore, bigint) RETURNS bigint RETURN 1;
+        ALTER EXTENSION hstore ADD FUNCTION hstore_hash_extended
+        """);
+    servers.restore(servers.take(), SUPERUSER);
+    assertThat(
+            servers.inTarget(
+                SUPERUSER, "SELECT proname FROM pg_proc WHERE proowner = 'app'::regrole"))
+        .isEmpty();
+  }
+
+  @Test
+  void aPolicyThatOnlyTheTargetHasFailsTheLoad() throws Exception {
+    Backup backup = takeForAnotherVersion("", "CREATE POLICY everyone ON job USING (true)");
+    assertThat(servers.acceptFailedLoad(backup, SUPERUSER))
+        .contains("DROP POLICY everyone ON public.job");
+  }
+
+  @Test
+  void anythingElseThatOnlyTheTargetHasIsNamed() throws Exception {
+    assertThat(servers.restore(takeForAnotherVersion("", "CREATE INDEX ON job (id)"), SUPERUSER))
+        .anyMatch(note -> note.matches(".*other definitions.*: table public.job.*"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"postgres", "app"})
+  void anOrdinaryRoleCanRestoreToAnotherVersion(String owner) throws Exception {
+    Backup backup =
+        takeForAnotherVersion(
+            "CREATE INDEX ON job (id); ALTER TABLE job ALTER id SET NOT NULL, OWNER TO " + owner,
+            "ALTER TABLE job ALTER team TYPE varchar");
+    assertThat(servers.restore(backup, OWNER))
+        .anyMatch(note -> note.matches(".*other definitions.*: table public.job.*"));
+  }
+
+  @Test
+  void whatIsAddedToAnotherVersionIsListed() throws Exception {
+    String script =
+        """
+        CREATE TYPE state AS ENUM ('b', 'd'); ALTER EXTENSION hstore ADD TYPE state;
+        CREATE TEXT SEARCH CONFIGURATION words (PARSER = default);
+        ALTER EXTENSION hstore ADD TEXT SEARCH CONFIGURATION words;
+        CREATE TABLE run (id integer) PARTITION BY LIST (id); CREATE TABLE run_1 PARTITION OF run DEFAULT;
+        CREATE TABLE run_2 (id integer); ALTER EXTENSION hstore ADD TABLE run_2;
+        ALTER EXTENSION hstore ADD TABLE run; ALTER EXTENSION hstore ADD TABLE run_1;
+        UPDATE pg_extension SET extconfig = '{job, run, run_1, run_2}'::regclass[], extcondition = '{"", "", "", ""}'
+          WHERE extname = 'hstore';
+        """;
+    String changes =
+        """
+        ALTER TABLE run ATTACH PARTITION run_2 FOR VALUES IN (2);
+        CREATE INDEX ON run (id); ALTER TYPE state ADD VALUE 'e';
+        ALTER TEXT SEARCH CONFIGURATION words ADD MAPPING FOR word WITH english_stem, simple
+        """;
+    assertThat(
+            String.join(
+                "\n", servers.restore(takeForAnotherVersion(script + changes, script), SUPERUSER)))
+        .containsSubsequence(
+            "has added", "MAPPING FOR word", "'e' AFTER 'd'", "run_id_idx", "ATTACH");
+    assertThat(servers.inTarget(SUPERUSER, "SELECT indexrelid FROM pg_index WHERE NOT indisvalid"))
+        .isEmpty();
+  }
+
+  @Test
+  void afterALoadByHandWhatIsLackingIsOnlyNamed() throws Exception {
+    Backup backup = takeForAnotherVersion("CREATE INDEX mine ON job (id)", "");
+    servers.loadByHand(backup, SUPERUSER, "With a single login");
+    assertThat(servers.restore(backup, SUPERUSER))
+        .anyMatch(note -> note.contains("CREATE INDEX mine"));
+    assertThat(servers.inTarget(SUPERUSER, "SELECT FROM pg_class WHERE relname = 'mine'"))
+        .isEmpty();
+  }
+
+  @Test
+  void aBaseTypeIsRestoredBesideAnExtension() throws Exception {
+    servers.inSource(
+        SUPERUSER,
+        """
+        CREATE EXTENSION hstore; CREATE TYPE code;
+        CREATE FUNCTION code_in(cstring) RETURNS code LANGUAGE internal STRICT AS 'int4in';
+        CREATE FUNCTION code_out(code) RETURNS cstring LANGUAGE internal STRICT AS 'int4out';
+        CREATE TYPE code (INPUT = code_in, OUTPUT = code_out, LIKE = integer); CREATE TABLE sale (id code)
+        """);
+    assertThat(servers.restore(servers.take(), SUPERUSER)).isEmpty();
+    servers.assertSame();
   }
 
   private void requirePostgis() throws Exception {

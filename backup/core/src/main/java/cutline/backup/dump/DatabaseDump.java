@@ -98,6 +98,7 @@ public record DatabaseDump(TableLocks locks, LockWatch watch, int maxJobs) {
     // Release the locks that this takes, because a dump doesn't lock all these tables.
     pin.execute("SAVEPOINT unlocked; SET LOCAL lock_timeout = '5s'");
     List<ExtensionMember> members = ExtensionMember.read(pin, scope.excludedKeys());
+    ExtensionMember.readChecksums(pin, members);
     pin.execute("ROLLBACK TO unlocked; RELEASE unlocked");
     Row properties = pin.row(PROPERTIES);
     Map<String, List<String>> roles = DumpedRoles.needed(pin, scope);

@@ -196,7 +196,7 @@ final class DumpRestore {
     if (!isLoaded()) {
       load(jobs);
     } else if (state == State.LOADED_BY_HAND) {
-      new ExtensionRestore(target, members, _ -> false, findings).finish().forEach(findings::note);
+      new ExtensionRestore(target, members, _ -> false, findings).compare();
     }
     try (Session session = Session.open(target)) {
       if (state != State.MARKED) {

@@ -4,7 +4,8 @@ WITH members AS MATERIALIZED (
   SELECT classid, objid, type || ' ' || identity AS member, identity, quote_ident(extname) AS extension,
     extversion || ' on ' || current_setting('server_version_num')::integer / 10000 AS version
   FROM pg_depend JOIN pg_extension e ON e.oid = refobjid, pg_identify_object(classid, objid, 0)
-  WHERE deptype = 'e' AND objid >= 16384 AND classid IN ('pg_class'::regclass, 'pg_proc'::regclass)
+  WHERE deptype = 'e' AND objid >= 16384
+    AND classid = ANY ('{pg_class, pg_proc, pg_type, pg_ts_dict, pg_ts_config}'::regclass[])
     AND classid || ' ' || objid <> ALL ('{EXCLUDED}')
     AND identity IS NOT NULL -- It is null if the object has just been dropped.
 ), routines AS MATERIALIZED (
@@ -34,6 +35,26 @@ WITH members AS MATERIALIZED (
   UNION ALL SELECT member, 'CODE', 0, concat('CREATE OR REPLACE VIEW ', identity,
       ' WITH (' || array_to_string(reloptions, ', ') || ')', ' AS ', pg_get_viewdef(id)), NULL
     FROM relations WHERE relkind = 'v'
+  UNION ALL SELECT member, 'CODE', 0, 'ALTER ' || member || ' (' || dictinitoption || ')', NULL
+    FROM members JOIN pg_ts_dict d ON (d.tableoid, d.oid) = (classid, objid)
+  UNION ALL SELECT member, 'CODE', 0,
+      format('ALTER %s ALTER MAPPING FOR %I WITH ', member, alias)
+        || string_agg(mapdict::regdictionary::text, ', ' ORDER BY mapseqno),
+      format('ALTER %s DROP MAPPING FOR %I', member, alias)
+    FROM members JOIN pg_ts_config c ON (c.tableoid, c.oid) = (classid, objid)
+      JOIN pg_ts_config_map ON mapcfg = c.oid JOIN ts_token_type(cfgparser) ON tokid = maptokentype
+    GROUP BY member, alias
+  -- The first value goes before the oldest one, which the script has created.
+  UNION ALL SELECT member, 'COLUMN', enumsortorder,
+      concat(format('ALTER %s ADD VALUE IF NOT EXISTS %L', member, enumlabel), coalesce(
+        ' AFTER ' || quote_literal(lag(enumlabel) OVER (PARTITION BY objid ORDER BY enumsortorder)),
+        ' BEFORE ' || quote_literal(nullif(first_value(enumlabel) OVER (PARTITION BY objid ORDER BY e.oid), enumlabel)))), NULL
+    FROM members JOIN pg_enum e ON ('pg_type'::regclass, enumtypid) = (classid, objid)
+  -- A column is first added with its default, so that the script's rows get it. That fails if the
+  -- default needs the dump's tables or sequences. Then the next part adds it, because the rows need it.
+  UNION ALL SELECT member, 'COLUMN', attnum - 0.5,
+      concat(alter_it, ' ADD IF NOT EXISTS ', name, ' ', type, collated) || ' DEFAULT ' || expression, NULL
+    FROM columns WHERE relkind IN ('r', 'p', 'f') AND attgenerated = ''
   UNION ALL SELECT member, 'COLUMN', attnum,
       concat(alter_it, ' ADD IF NOT EXISTS ', name, ' ', type, collated, CASE attgenerated
         WHEN '' THEN format('; %s TYPE %s%s USING %s::%2$s', alter_column, type, collated, name)
@@ -44,6 +65,9 @@ WITH members AS MATERIALIZED (
   UNION ALL SELECT member, 'DEFAULT', attnum, alter_column || ' SET DEFAULT ' || expression,
       alter_column || ' DROP DEFAULT'
     FROM columns WHERE attgenerated = ''
+  UNION ALL SELECT member, 'DEFAULT', attnum, format('ALTER SEQUENCE %s OWNED BY %s.%s', seqrelid::regclass, identity, name), NULL
+    FROM columns JOIN pg_depend ON (refclassid, refobjid, refobjsubid) = ('pg_class'::regclass, attrelid, attnum)
+      JOIN pg_sequence ON (classid, objid, deptype) = ('pg_class'::regclass, seqrelid, 'a')
   UNION ALL SELECT member, 'NOT_NULL', attnum, alter_column || ' SET NOT NULL', alter_column || ' DROP NOT NULL'
     FROM columns WHERE attnotnull AND relkind <> 'S'
   -- Unless a script has created an identity's sequence, pg_dump knows neither it nor its value.
@@ -60,8 +84,14 @@ WITH members AS MATERIALIZED (
       format('%s DROP CONSTRAINT %I', alter_it, conname)
     FROM relations JOIN pg_constraint c ON conrelid = id
     WHERE contype IN ('p', 'u', 'c', 'f', 'x') AND conislocal AND conparentid = 0
+  UNION ALL SELECT member, 'CONSTRAINT', 0,
+      format('ALTER DOMAIN %s ADD CONSTRAINT %I ', identity, conname) || pg_get_constraintdef(c.oid),
+      format('ALTER DOMAIN %s DROP CONSTRAINT %I', identity, conname)
+    FROM members JOIN pg_constraint c ON ('pg_type'::regclass, contypid) = (classid, objid) WHERE contype = 'c'
+  -- With ONLY, a partitioned table's index would stay invalid.
   UNION ALL SELECT member, CASE WHEN indisunique THEN 'KEY' ELSE 'INDEX' END, 0,
-      pg_get_indexdef(indexrelid), 'DROP INDEX ' || indexrelid::regclass
+      replace(pg_get_indexdef(indexrelid), ' ON ONLY ' || identity, ' ON ' || identity),
+      'DROP INDEX ' || indexrelid::regclass
     FROM relations JOIN pg_index ON indrelid = id
     WHERE indisvalid AND NOT EXISTS (SELECT FROM pg_depend
       WHERE classid = 'pg_class'::regclass AND objid = indexrelid AND deptype IN ('i', 'P'))
@@ -102,6 +132,13 @@ WITH members AS MATERIALIZED (
           WHERE indrelid = id AND indisreplident) END,
       alter_it || ' REPLICA IDENTITY DEFAULT'
     FROM relations WHERE relkind IN ('r', 'p') AND relreplident <> 'd'
+  UNION ALL SELECT member, 'SETTING', 2 + inhseqno, alter_it || ' INHERIT ' || inhparent::regclass,
+      alter_it || ' NO INHERIT ' || inhparent::regclass
+    FROM relations JOIN pg_inherits ON inhrelid = id WHERE NOT relispartition
+  UNION ALL SELECT member, 'SETTING', 3,
+      format('ALTER TABLE %s ATTACH PARTITION %s %s', inhparent::regclass, identity, pg_get_expr(relpartbound, id)),
+      format('ALTER TABLE %s DETACH PARTITION %s', inhparent::regclass, identity)
+    FROM relations JOIN pg_inherits ON inhrelid = id WHERE relispartition
   UNION ALL SELECT member, 'SEQUENCE', 0,
       format('ALTER SEQUENCE %s AS %s INCREMENT %s MINVALUE %s MAXVALUE %s START %s CACHE %s %s', identity,
         seqtypid::regtype, seqincrement, seqmin, seqmax, seqstart, seqcache,
@@ -115,11 +152,11 @@ WITH members AS MATERIALIZED (
         (SELECT ' WHERE (' || (to_jsonb(t) ->> 'rowfilter') || ')' FROM pg_publication_tables t
           WHERE t.pubname = p.pubname AND format('%I.%I', schemaname, tablename) = identity)), NULL
     FROM relations JOIN pg_publication_rel r ON prrelid = id JOIN pg_publication p ON p.oid = prpubid
-  UNION ALL SELECT member, 'COMMENT', 0, format('COMMENT ON %s IS ', member) || quote_literal(obj_description(id, 'pg_class')), NULL
-    FROM relations
-  UNION ALL SELECT member, 'COMMENT', attnum,
-      format('COMMENT ON COLUMN %s.%s IS ', identity, name) || quote_literal(col_description(attrelid, attnum)), NULL
-    FROM columns
+  UNION ALL SELECT member, 'COMMENT', objsubid,
+      format('%s ON %s %s IS %L', command, CASE objsubid WHEN 0 THEN o.type ELSE 'COLUMN' END, o.identity, remark), NULL
+    FROM members JOIN (SELECT classoid, objoid, objsubid, 'COMMENT' AS command, description AS remark FROM pg_description
+        UNION ALL SELECT classoid, objoid, objsubid, format('SECURITY LABEL FOR %I', provider), label FROM pg_seclabel) r
+      ON (classoid, objoid) = (classid, objid), pg_identify_object(classid, objid, objsubid) o
 )
 -- The planner expects one member. With a LEFT JOIN, it would print all parts again for each.
 SELECT member, extension, version, kind, sql, undo FROM members FULL JOIN parts USING (member)
