@@ -383,7 +383,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * answer within five seconds, or a restore can't finish.
    *
    * <p>The node starts no more attempts to call a {@link Service}. It waits up to 10 seconds for
-   * the running ones, and commits their answers. The next process repeats those that take longer.
+   * the running ones, and commits their answers. The next process repeats those that take longer,
+   * or all of them if you call this on the node's own thread.
    *
    * <p>Unless the node runs {@linkplain NodeBuilder#inMemory in memory}, the next start resumes
    * from its store.

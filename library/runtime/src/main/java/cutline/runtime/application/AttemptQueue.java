@@ -59,13 +59,16 @@ final class AttemptQueue {
   private final NavigableSet<Outstanding> pausing = new TreeSet<>(BY_TIME);
 
   /**
-   * The requests whose pause is over, in two orders, which the retries follow alternately. With the
-   * fewest failures first, those that always fail hold up no others. But during an outage, new
-   * failures would then always go first, and the service could never give up on an old request.
+   * The requests whose pause is over, in two orders, which the retries follow alternately. The
+   * first has the fewest failures first, and of those the latest, so that a pile of requests that
+   * always fail holds up no other. But during an outage, new failures would then always go first,
+   * and the service could never give up on an old request. So the second has the longest wait
+   * first.
    */
   private final NavigableSet<Outstanding> readyByFailures =
       new TreeSet<>(
-          Comparator.comparingInt((Outstanding each) -> each.failures).thenComparing(BY_TIME));
+          Comparator.comparingInt((Outstanding each) -> each.failures)
+              .thenComparing(BY_TIME.reversed()));
 
   private final NavigableSet<Outstanding> ready = new TreeSet<>(BY_TIME);
   private boolean wasByFailures;

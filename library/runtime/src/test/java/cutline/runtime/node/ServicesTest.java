@@ -77,11 +77,12 @@ class ServicesTest {
     assertThat(desk.handled).hasSize(requests + 1);
   }
 
-  @Test
-  void requestsThatAlwaysFailHoldUpNoRetryOfAnother() {
+  @ParameterizedTest
+  @ValueSource(ints = {5, 600})
+  void requestsThatAlwaysFailHoldUpNoRetryOfAnother(int seconds) {
     desk.service = Desk.Attempt::fail;
     askFor("bad", 100);
-    desk.advance(Duration.ofMinutes(10));
+    desk.advance(Duration.ofSeconds(seconds));
     desk.ask("good");
     desk.service =
         attempt -> {
