@@ -140,7 +140,7 @@ final class ExtensionRestore {
       return true;
     }
     String why =
-        "lacks the values of %s in the rows that extension %s writes into %s, because a dump leaves out those rows. Set them again. If you had renamed a column, copy them from the old one, and drop that"
+        "lacks the values of %s in the rows that extension %s writes into %s, because a dump leaves out those rows. Set them again. If you had renamed a column, copy the old one only where the new one IS NULL, because your own rows already have their values. Then drop the old one"
             .formatted(String.join(", ", columns), member.extension(), member.name());
     if (member.version().equals(twin.version())) {
       errors.add(why);

@@ -142,7 +142,7 @@ public final class PoisonRecords {
           new Warning(
               Warning.Kind.BLOCKED,
               ("%s blocks %,d of its clients' keys, because their requests have stopped or hung an"
-                      + " earlier process. Fix the cause, and then release them")
+                      + " earlier process. Fix the cause, and then pass each of blockedRequests() to releaseRequest")
                   .formatted(context.name(), requests().size())));
     }
   }
