@@ -25,6 +25,8 @@ public interface BugInjector {
 
     int process();
 
+    String name();
+
     int processes();
 
     /** Runs an action after the process has finished its current step. */

@@ -108,7 +108,8 @@ final class SimulatedProcess implements BugInjector.Site {
     return world.processes.size();
   }
 
-  String name() {
+  @Override
+  public String name() {
     return name;
   }
 

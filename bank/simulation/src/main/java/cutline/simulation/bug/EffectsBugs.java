@@ -24,7 +24,10 @@ public final class EffectsBugs {
    * effects.
    */
   public static <M> Effects<M> plant(
-      Bug bug, Effects<M> real, Supplier<? extends Collection<SnapshotId>> undecided) {
+      Bug bug,
+      String process,
+      Effects<M> real,
+      Supplier<? extends Collection<SnapshotId>> undecided) {
     return switch (bug) {
       case RECORDING_STARTS_LATE ->
           new ForwardingEffects<>(real) {
@@ -67,9 +70,14 @@ public final class EffectsBugs {
           };
       case RECORDS_AGAIN ->
           new ForwardingEffects<>(real) {
+            private final Set<SnapshotId> marked = new HashSet<>();
+
             @Override
             public void closeChannel(SnapshotId id, int from) {
-              real.recordState(id);
+              // The first marker has just made the process record, unless it is the initiator.
+              if (!marked.add(id) || id.initiator().equals(process)) {
+                real.recordState(id);
+              }
               real.closeChannel(id, from);
             }
           };

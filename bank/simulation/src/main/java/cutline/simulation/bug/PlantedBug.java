@@ -45,7 +45,7 @@ final class PlantedBug implements BugInjector {
     return switch (bug) {
       case OUTBOX_COUNTED -> outboxCounted(site, real);
       case BLOCKED_OVERTAKEN -> overtaking(site, real);
-      default -> EffectsBugs.plant(bug, real, site::undecided);
+      default -> EffectsBugs.plant(bug, site.name(), real, site::undecided);
     };
   }
 

@@ -62,7 +62,8 @@ final class TickProcess implements Effects<Tokens> {
     // arrived. If a bug is planted, make the counts match, so that the snapshot completes and shows
     // the bug's effect.
     this.countsMessages = bug == null;
-    Effects<Tokens> effects = bug == null ? this : EffectsBugs.plant(bug, this, this::undecided);
+    Effects<Tokens> effects =
+        bug == null ? this : EffectsBugs.plant(bug, name, this, this::undecided);
     this.machine = new SnapshotMachine<>(topology, self, LIMITS, effects);
   }
 
