@@ -185,7 +185,7 @@ public final class Collector {
               messages.firstAfterGap = null;
             }
           } else if (isMissing(cause, messages)) {
-            gap(source, next, NOT_SENT + named(next, cause));
+            gap(source, next, cause, NOT_SENT);
           } else if (!cause.message().equals(messages.received)) {
             break;
           }
@@ -251,19 +251,17 @@ public final class Collector {
     LocalEvent event = source.waiting.element();
     EventDetails.Cause cause = event.details().cause();
     if (cause != null) {
-      gap(source, event, reason + named(event, cause));
+      gap(source, event, cause, reason);
     }
     emitNext(source);
     ready.add(source);
     emitReady();
   }
 
-  private static String named(LocalEvent event, EventDetails.Cause cause) {
-    return "%s on %s".formatted(cause.message(), new Channel(cause.from(), event.process()));
-  }
-
-  private void gap(Source source, LocalEvent event, String reason) {
-    emit(source, event.at(), new EventDetails.Gap(reason));
+  private void gap(Source source, LocalEvent event, EventDetails.Cause cause, String reason) {
+    String message =
+        "%s on %s".formatted(cause.message(), new Channel(cause.from(), event.process()));
+    emit(source, event.at(), new EventDetails.Gap(reason + message, null, cause.from()));
   }
 
   private Event emit(Source source, long at, EventDetails details) {

@@ -28,6 +28,8 @@ public sealed interface EventDetails {
       case Abort _ -> "abort";
       case Kill _ -> "kill";
       case Restart _ -> "restart";
+      case Unreachable _ -> "unreachable";
+      case Reachable _ -> "reachable";
       case Restore _ -> "restore";
       case Connect _ -> "connect";
       case Disconnect _ -> "disconnect";
@@ -127,6 +129,12 @@ public sealed interface EventDetails {
 
   record Restart(@Nullable Long balance) implements EventDetails {}
 
+  /** The process has stopped answering its observer. It may be dead, cut off, or just slow. */
+  record Unreachable() implements EventDetails {}
+
+  /** The process answers its observer again. */
+  record Reachable() implements EventDetails {}
+
   /**
    * The process restores its part of a snapshot, and receives the messages that the snapshot
    * recorded as in flight. All other messages sent before the restore are discarded.
@@ -137,11 +145,25 @@ public sealed interface EventDetails {
 
   record Disconnect(String peer) implements EventDetails {}
 
-  /** Takes the place of events that are missing from the log. */
-  record Gap(String reason, @Nullable Long balance) implements EventDetails {
+  /**
+   * Takes the place of events that are missing from the log.
+   *
+   * @param from the sender of the process's next message, if the missing event is the one that sent
+   *     this message; {@code null} if the process's own events are missing
+   */
+  record Gap(String reason, @Nullable Long balance, @Nullable String from) implements EventDetails {
 
     public Gap(String reason) {
       this(reason, null);
+    }
+
+    public Gap(String reason, @Nullable Long balance) {
+      this(reason, balance, null);
+    }
+
+    /** Says whose events are missing, and why. {@code process} is the process of this event. */
+    public String describe(String process) {
+      return "the log has a gap at %s: %s".formatted(from == null ? process : from, reason);
     }
   }
 }

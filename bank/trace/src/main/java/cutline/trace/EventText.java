@@ -45,11 +45,16 @@ public final class EventText {
           "abandoned snapshot %s%s.".formatted(snapshot, reason == null ? "" : ": " + reason);
       case EventDetails.Kill _ -> "was killed.";
       case EventDetails.Restart(Long balance) -> "restarted." + balance(balance);
+      case EventDetails.Unreachable _ -> "stopped answering.";
+      case EventDetails.Reachable _ -> "answered again.";
       case EventDetails.Restore(String snapshot, Long balance) ->
           "restored snapshot %s.".formatted(snapshot) + balance(balance);
       case EventDetails.Connect(String peer) -> "connected to " + peer + ".";
       case EventDetails.Disconnect(String peer) -> "disconnected from " + peer + ".";
-      case EventDetails.Gap(String reason, Long _) -> "has a gap in its log: " + reason + ".";
+      case EventDetails.Gap(String reason, Long _, String from) ->
+          from == null
+              ? "has a gap in its log: %s.".formatted(reason)
+              : "revealed a gap in %s's log: %s.".formatted(from, reason);
     };
   }
 

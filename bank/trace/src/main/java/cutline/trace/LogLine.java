@@ -27,7 +27,7 @@ final class LogLine {
 
   private static final String TYPES =
       "send, receive, record, marker-send, marker-receive, channel-closed, complete, abort, kill,"
-          + " restart, restore, connect, disconnect or gap";
+          + " restart, unreachable, reachable, restore, connect, disconnect or gap";
 
   private static final JsonMapper JSON =
       JsonMapper.builder(
@@ -130,12 +130,17 @@ final class LogLine {
       case "abort" -> new EventDetails.Abort(text("snapshot"), optionalText("reason"));
       case "kill" -> new EventDetails.Kill();
       case "restart" -> new EventDetails.Restart(balance());
+      case "unreachable" -> new EventDetails.Unreachable();
+      case "reachable" -> new EventDetails.Reachable();
       case "restore" -> new EventDetails.Restore(text("snapshot"), balance());
       case "connect" -> new EventDetails.Connect(process("peer", processes));
       case "disconnect" -> new EventDetails.Disconnect(process("peer", processes));
       case "gap" -> {
         String reason = optionalText("reason");
-        yield new EventDetails.Gap(reason == null ? "events are missing" : reason, balance());
+        yield new EventDetails.Gap(
+            reason == null ? "events are missing" : reason,
+            balance(),
+            optionalText("from") == null ? null : process("from", processes));
       }
       default -> throw invalid("type", shown(type), TYPES);
     };

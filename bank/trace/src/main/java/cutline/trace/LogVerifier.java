@@ -1,10 +1,13 @@
 package cutline.trace;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import cutline.trace.Violation.Law;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -148,8 +151,9 @@ public final class LogVerifier {
                       + " abandoned the snapshot"
                       + (reason == null ? "" : ": " + reason));
         }
-        case EventDetails.Gap(String reason, Long _) ->
-            gaps.computeIfAbsent(event.process(), _ -> new TreeMap<>()).put(event.seq(), reason);
+        case EventDetails.Gap gap ->
+            gaps.computeIfAbsent(event.process(), _ -> new TreeMap<>())
+                .put(event.seq(), gap.describe(event.process()));
         case EventDetails.Restore _ ->
             restores.computeIfAbsent(event.process(), _ -> new ArrayList<>()).add(event);
         default -> {}
@@ -157,10 +161,33 @@ public final class LogVerifier {
     }
   }
 
-  private long epoch(Event event) {
-    return restores.getOrDefault(event.process(), List.of()).stream()
-        .filter(restore -> restore.seq() < event.seq())
-        .count();
+  private int epoch(Event event) {
+    return Math.toIntExact(
+        restores(event.process()).stream().filter(restore -> restore.seq() < event.seq()).count());
+  }
+
+  private List<Event> restores(String process) {
+    return restores.getOrDefault(process, List.of());
+  }
+
+  /**
+   * Returns the restore that voided a message in flight, or {@code null} if none did. This is the
+   * receiver's event if the log has it after the send event, and otherwise the sender's.
+   */
+  public @Nullable Event voidedBy(LoggedMessage message) {
+    Event sent = message.sent();
+    if (sent == null || message.received() != null) {
+      return null;
+    }
+    int epoch = epoch(sent);
+    List<Event> ofSender = restores(sent.process());
+    List<Event> ofReceiver = restores(message.channel().to());
+    if (epoch == ofSender.size()) {
+      return null;
+    }
+    return epoch < ofReceiver.size() && ofReceiver.get(epoch).seq() > sent.seq()
+        ? ofReceiver.get(epoch)
+        : ofSender.get(epoch);
   }
 
   private final class Judge {
@@ -172,8 +199,8 @@ public final class LogVerifier {
     private BigInteger inFlight = BigInteger.ZERO;
     private final @Nullable String gap;
 
-    /** Whether the log lacks the receipt of money that was sent just after the cut. */
-    private boolean lacksReceipt;
+    /** The gap that may hide the receipt of money that was sent just after the cut, if any. */
+    private @Nullable String hiddenReceipt;
 
     Judge(Cut cut) {
       this.cut = cut;
@@ -188,14 +215,20 @@ public final class LogVerifier {
      * money that is counted twice.
      */
     private @Nullable String gap(boolean alsoBeforeTheCut) {
+      return gap(gaps.keySet(), alsoBeforeTheCut);
+    }
+
+    private @Nullable String gap(Collection<String> processes, boolean alsoBeforeTheCut) {
       Map<String, Event> done = complete.getOrDefault(snapshot, Map.of());
-      for (var ofProcess : gaps.entrySet()) {
-        Event record = cut.records().get(ofProcess.getKey());
-        Event end = done.get(ofProcess.getKey());
+      for (String process : processes) {
+        Event record = cut.records().get(process);
+        Event end = done.get(process);
         long start = record == null || alsoBeforeTheCut ? 0 : record.seq();
-        var next = ofProcess.getValue().higherEntry(start);
-        if (next != null && (end == null || next.getKey() < end.seq())) {
-          return "the log has a gap at %s: %s".formatted(ofProcess.getKey(), next.getValue());
+        var last =
+            gaps.getOrDefault(process, Collections.emptyNavigableMap())
+                .lowerEntry(end == null ? Long.MAX_VALUE : end.seq());
+        if (last != null && last.getKey() > start) {
+          return last.getValue();
         }
       }
       return null;
@@ -216,8 +249,11 @@ public final class LogVerifier {
             "%s had not finished when the log ended".formatted(String.join(", ", missing)));
       }
       if (lacksRecord()) {
+        List<String> unrecorded = new ArrayList<>(log.processes().names());
+        unrecorded.removeAll(cut.records().keySet());
         return verdict(
-            Verdict.Status.UNPROVEN, gap == null ? "the log lacks the cut of a process" : gap);
+            Verdict.Status.UNPROVEN,
+            requireNonNullElse(gap(unrecorded, true), "the log lacks the cut of a process"));
       }
       checkClocks();
       violations.addAll(repeatedRecords.getOrDefault(snapshot, List.of()));
@@ -228,7 +264,7 @@ public final class LogVerifier {
       String doubt =
           gap == null && log.header().total() != null && balances() == null
               ? "the log lacks the balance of a process, so its total can't be checked"
-              : lacksReceipt ? gap(true) : gap;
+              : gap == null ? hiddenReceipt : gap;
       return verdict(doubt == null ? Verdict.Status.CONSISTENT : Verdict.Status.UNPROVEN, doubt);
     }
 
@@ -307,8 +343,8 @@ public final class LogVerifier {
                 ? "%3$s counted %1$s from %2$s twice: in its balance and as in flight (%4$s)"
                 : "%3$s counted %1$s as in flight, but %2$s sent it after its own cut (%4$s)",
             message);
-      } else {
-        lacksReceipt |= message.received() == null;
+      } else if (message.received() == null && hiddenReceipt == null) {
+        hiddenReceipt = gap(List.of(message.channel().to()), true);
       }
     }
 

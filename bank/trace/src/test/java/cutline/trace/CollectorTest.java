@@ -71,7 +71,7 @@ class CollectorTest {
     collector.releaseStale();
     assertThat(lines())
         .containsExactly(
-            "B has a gap in its log: the log has no send event for m1 on A→B. {B=1}",
+            "B revealed a gap in A's log: the log has no send event for m1 on A→B. {B=1}",
             "B received $1 from A (m1). {B=2}");
     take("A", send("C", "m2"));
     collector.releaseStale();
@@ -137,7 +137,7 @@ class CollectorTest {
         .containsExactly(
             "A has a gap in its log: 12 events. {A=1}",
             "A sent $1 to B (m2). {A=2}",
-            "B has a gap in its log: the log has no send event for lost on A→B. {B=1}",
+            "B revealed a gap in A's log: the log has no send event for lost on A→B. {B=1}",
             "B received $1 from A (lost). {B=2}",
             "B received $1 from A (m2). {A=2, B=3}");
   }
@@ -167,7 +167,7 @@ class CollectorTest {
     take("B", send("A", "m2"));
     assertThat(lines().subList(1, lines().size()))
         .containsExactly(
-            "A has a gap in its log: the log has no send event for lost on B→A. {A=1}",
+            "A revealed a gap in B's log: the log has no send event for lost on B→A. {A=1}",
             "A received $1 from B (lost). {A=2}",
             "A sent $1 to B (m1). {A=3}",
             "B received $1 from A (m1). {A=3, B=2}",
@@ -197,7 +197,7 @@ class CollectorTest {
             "A sent $1 to B (0.14). {A=3}",
             "B received $1 from A (0.14). {A=3, B=1}",
             "B received $1 from A (0.13). {A=3, B=2}",
-            "B has a gap in its log: the log has no send event for 0.9 on A→B. {A=3, B=3}",
+            "B revealed a gap in A's log: the log has no send event for 0.9 on A→B. {A=3, B=3}",
             "B received $1 from A (0.9). {A=3, B=4}");
   }
 
@@ -210,7 +210,8 @@ class CollectorTest {
     assertThat(events).hasSize(14);
     assertThat(events.getFirst().details())
         .isEqualTo(
-            new EventDetails.Gap("too many events were waiting for the send event of m1 on A→B"));
+            new EventDetails.Gap(
+                "too many events were waiting for the send event of m1 on A→B", null, "A"));
     small.finish();
     assertThat(events).hasSize(20);
   }

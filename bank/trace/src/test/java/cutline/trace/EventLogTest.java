@@ -59,6 +59,9 @@ class EventLogTest {
         .then("A", new EventDetails.Restore("0", 6L))
         .then(b, new EventDetails.Connect("A"))
         .then("A", new EventDetails.Send(b, "m9", Long.MAX_VALUE, null))
+        .then("A", new EventDetails.Unreachable())
+        .then("A", new EventDetails.Reachable())
+        .then("A", new EventDetails.Gap("no send event", null, b))
         .then("A", new EventDetails.Gap("3 events"));
     return Histories.log(List.of("A", b), 10L, history.events());
   }
@@ -69,7 +72,7 @@ class EventLogTest {
     assertThat(read(EventJson.lines(log))).isEqualTo(log);
     assertThat(log.events().stream().map(event -> event.details().getClass()).distinct())
         .as("types of events in the log")
-        .hasSize(14);
+        .hasSize(16);
   }
 
   @ParameterizedTest

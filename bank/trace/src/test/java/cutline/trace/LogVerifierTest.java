@@ -232,6 +232,23 @@ class LogVerifierTest {
   }
 
   @Test
+  void aMissingReceiptIsBlamedOnTheReceiversLatestGap() {
+    history.then("B", new EventDetails.Gap("its log starts here"));
+    history.then("D", new EventDetails.Gap("its log starts here"));
+    history.record("B", "0").send("B", "D", 5);
+    history.then("D", new EventDetails.Gap("3 events"));
+    history.record("D", "0").complete("0", "B", "D");
+    assertThat(verdict().reason()).isEqualTo("the log has a gap at D: 3 events");
+  }
+
+  @Test
+  void aMissingSendEventIsBlamedOnTheSender() {
+    history.record("B", "0").record("D", "0");
+    history.then("D", new EventDetails.Gap("no send event", null, "B")).complete("0", "B", "D");
+    assertThat(verdict().reason()).isEqualTo("the log has a gap at B: no send event");
+  }
+
+  @Test
   void aGapDuringTheRecordingLeavesTheSnapshotUnproven() {
     history.record("B", "0").record("D", "0").then("D", new EventDetails.Gap("3 events"));
     history.complete("0", "B", "D");

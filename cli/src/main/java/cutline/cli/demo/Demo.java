@@ -69,7 +69,7 @@ final class Demo implements BankCommands.Listener {
    */
   int runPrompt(Interrupts interrupts, List<String> head, String commandToRepeat)
       throws ControllerException, InterruptedException {
-    DependencyLog.to(this::printText);
+    DependencyLog.to(this::printHere);
     print(head.subList(0, 1));
     bank.initBranches();
     print(head.subList(1, head.size()));
@@ -102,7 +102,7 @@ final class Demo implements BankCommands.Listener {
         return;
       }
       if (!typed.isEmpty() && !commands.enqueue(() -> execute(commands, typed))) {
-        printText("Too many commands are waiting.");
+        printHere("Too many commands are waiting.");
       }
     }
   }
@@ -118,12 +118,17 @@ final class Demo implements BankCommands.Listener {
           commands.carryOut(
               CommandText.parse(line, bank.definition().names(), commands.isPaused()));
     } catch (IllegalArgumentException e) {
-      printText(String.valueOf(e.getMessage()));
+      printHere(String.valueOf(e.getMessage()));
       return;
     }
     if (notice != null) {
       printText(notice.text());
     }
+  }
+
+  /** Prints text that concerns only the terminal, and would puzzle the page's users. */
+  private void printHere(String text) {
+    print(text.lines().toList());
   }
 
   private void printText(String text) {

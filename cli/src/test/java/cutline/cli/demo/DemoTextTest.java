@@ -59,17 +59,19 @@ class DemoTextTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "1655 | Naive sum  balances $3,655    ✗ $345 is missing",
-        "2012 | Naive sum  balances $4,012    ✗ $12 too much",
-        "2000 | Naive sum  balances $4,000    right, but only by luck",
+        "1655 | true | Naive sum  balances $3,655    ✗ $345 is missing",
+        "2012 | false | Naive sum  balances $4,012    ✗ $12 too much",
+        "2000 | true | Naive sum  balances $4,000    right: nothing was moving",
+        "2000 | false | Naive sum  balances $4,000    right, but only by luck",
       })
-  void naiveSumExplainsTheDifference(long balanceOfB, String line) {
+  void naiveSumExplainsTheDifference(long balanceOfB, boolean isPaused, String line) {
     List<String> lines =
         NaiveSumText.lines(
             4_000,
             List.of("A", "B"),
             sorted(Map.of("A", 2_000L, "B", balanceOfB)),
-            new TreeMap<>());
+            new TreeMap<>(),
+            isPaused);
     assertThat(lines)
         .containsExactly(
             line, "  asked one after another, so moving money can be missed or counted twice");
@@ -83,7 +85,8 @@ class DemoTextTest {
                     4_000,
                     List.of("A", "B", "C"),
                     sorted(Map.of("A", 2_000L)),
-                    sorted(Map.of("C", "killed")))
+                    sorted(Map.of("C", "killed")),
+                    false)
                 .getFirst())
         .isEqualTo("Naive sum  balances $2,000    ✗ no balance from B, C (killed)");
   }

@@ -131,7 +131,9 @@ class WebIT {
             });
         assertThat(get(console + "/api/state")).containsPattern("\"balances\":\\{[^}]*\"B1\":\\d+");
         branches.close();
-        awaitState(console, "\"states\":\\{\"B0\":\"down\",\"B1\":\"down\",\"B2\":\"down\"}");
+        awaitState(
+            console,
+            "\"states\":\\{\"B0\":\"unreachable\",\"B1\":\"unreachable\",\"B2\":\"unreachable\"}");
       }
     }
   }

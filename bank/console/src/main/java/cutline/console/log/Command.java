@@ -1,5 +1,6 @@
 package cutline.console.log;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonValue;
 import cutline.core.SnapshotId;
 import java.util.Locale;
@@ -9,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * A user's command to the bank. {@code process} is {@code null} if the command applies to any
  * process or to the whole bank.
  */
-public record Command(Kind kind, @Nullable String process, @Nullable SnapshotId snapshot) {
+public record Command(
+    Kind kind, @Nullable String process, @JsonIgnore @Nullable SnapshotId snapshot) {
 
   public enum Kind {
     SNAPSHOT,

@@ -1,5 +1,6 @@
 package cutline.console.log;
 
+import java.util.List;
 import java.util.Set;
 
 /** Passes the web page's commands on to a running bank. By default, no command is accepted. */
@@ -14,6 +15,11 @@ public interface CommandHandler {
 
   default boolean isPaused() {
     return false;
+  }
+
+  /** Returns the submitted commands that are still waiting or running, oldest first. */
+  default List<Command> pending() {
+    return List.of();
   }
 
   /** Queues a command for another thread. Returns false if too many commands are waiting. */

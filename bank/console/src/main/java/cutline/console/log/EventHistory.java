@@ -2,6 +2,7 @@ package cutline.console.log;
 
 import cutline.trace.Event;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,7 +19,8 @@ final class EventHistory {
    */
   private static final int MIN_CHUNK = 1_000;
 
-  private record Chunk(LogState before, List<Event> events) {}
+  private record Chunk(
+      LogState before, List<Event> events, Map<Long, ShownEvent.Correction> corrections) {}
 
   private final int limit;
   private final LogState now;
@@ -27,7 +29,7 @@ final class EventHistory {
   EventHistory(LogShape shape, int limit) {
     this.limit = limit;
     this.now = new LogState(shape);
-    chunks.put(1L, new Chunk(now.copy(), new ArrayList<>()));
+    chunks.put(1L, new Chunk(now.copy(), new ArrayList<>(), new HashMap<>()));
   }
 
   void add(Event event) {
@@ -38,13 +40,22 @@ final class EventHistory {
     List<Event> newest = chunks.lastEntry().getValue().events();
     if (newest.size() >= Math.max(MIN_CHUNK, now.messagesInFlight())) {
       newest = new ArrayList<>();
-      chunks.put(event.seq(), new Chunk(now.copy(), newest));
+      chunks.put(event.seq(), new Chunk(now.copy(), newest, new HashMap<>()));
     }
     while (chunks.size() > 1 && event.seq() - chunks.higherKey(chunks.firstKey()) >= limit) {
       chunks.pollFirstEntry();
     }
     newest.add(event);
-    now.apply(event);
+    ShownEvent.Correction correction = now.apply(event);
+    if (correction != null) {
+      chunks.lastEntry().getValue().corrections().put(event.seq(), correction);
+    }
+  }
+
+  /** Adds its correction to an event, which must still be stored. */
+  ShownEvent shown(Event event) {
+    return new ShownEvent(
+        event, chunks.floorEntry(event.seq()).getValue().corrections().get(event.seq()));
   }
 
   long first() {

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ public final class LogState {
   private final LogShape shape;
   private final Map<String, @Nullable Long> balances = new LinkedHashMap<>();
   private final Set<String> down = new HashSet<>();
+  private final Set<String> unreachable = new HashSet<>();
   private final Map<String, Integer> epochs = new HashMap<>();
   private final Map<Channel, LinkedHashMap<String, InFlightMessage>> channels = new TreeMap<>();
   private final Uncertainty uncertainty;
@@ -73,6 +75,7 @@ public final class LogState {
     uncertainty = other.uncertainty.copy();
     balances.putAll(other.balances);
     down.addAll(other.down);
+    unreachable.addAll(other.unreachable);
     epochs.putAll(other.epochs);
     other.channels.forEach((channel, messages) -> {
       if (!messages.isEmpty()) {
@@ -91,7 +94,10 @@ public final class LogState {
     return new LogState(this);
   }
 
-  void apply(Event event) {
+  /** Applies an event. Returns what the event itself doesn't say, or {@code null} if nothing. */
+  ShownEvent.@Nullable Correction apply(Event event) {
+    String wasUncertain = uncertain();
+    List<String> arrived = new ArrayList<>();
     seq = event.seq();
     at = Math.max(at, event.at());
     String process = event.process();
@@ -101,22 +107,27 @@ public final class LogState {
     switch (event.details()) {
       case EventDetails.Send send -> {
         sent++;
-        put(event, send.to(), send.amount(), null, send.message());
+        put(event, send.to(), send.amount(), null, send.message(), arrived);
       }
       case EventDetails.Receive receive -> {
         received++;
-        take(new Channel(receive.from(), process), receive.message());
+        take(new Channel(receive.from(), process), receive.message(), arrived);
       }
       case EventDetails.MarkerSend marker ->
-          put(event, marker.to(), 0, marker.snapshot(), marker.message());
+          put(event, marker.to(), 0, marker.snapshot(), marker.message(), arrived);
       case EventDetails.MarkerReceive marker ->
-          take(new Channel(marker.from(), process), marker.message());
+          take(new Channel(marker.from(), process), marker.message(), arrived);
       case EventDetails.Kill _ -> down.add(process);
       case EventDetails.Restart _ -> down.remove(process);
+      case EventDetails.Unreachable _ -> unreachable.add(process);
+      case EventDetails.Reachable _ -> unreachable.remove(process);
       case EventDetails.Restore(String _, Long balance) -> restore(process, balance);
-      case EventDetails.Gap(String reason, Long _) -> gap(process, reason);
+      case EventDetails.Gap gap -> gap(process, gap.describe(process));
       default -> {}
     }
+    return arrived.isEmpty() && Objects.equals(wasUncertain, uncertain())
+        ? null
+        : new ShownEvent.Correction(arrived, uncertain());
   }
 
   private void change(String process, EventDetails details) {
@@ -133,7 +144,13 @@ public final class LogState {
     return epochs.getOrDefault(process, 0);
   }
 
-  private void put(Event event, String to, long amount, @Nullable String snapshot, String message) {
+  private void put(
+      Event event,
+      String to,
+      long amount,
+      @Nullable String snapshot,
+      String message,
+      List<String> dropped) {
     Channel channel = new Channel(event.process(), to);
     LinkedHashMap<String, InFlightMessage> messages =
         channels.computeIfAbsent(channel, _ -> new LinkedHashMap<>());
@@ -144,13 +161,13 @@ public final class LogState {
       messagesInFlight++;
     }
     if (messages.size() > MAX_IN_CHANNEL) {
-      messages.pollFirstEntry();
+      dropped.add(messages.pollFirstEntry().getKey());
       messagesInFlight--;
       uncertainty.gap(channel, seq, at, "too many messages are in flight to keep track of");
     }
   }
 
-  private void take(Channel channel, String message) {
+  private void take(Channel channel, String message, List<String> dropped) {
     LinkedHashMap<String, InFlightMessage> messages = channels.get(channel);
     InFlightMessage arrived = messages == null ? null : messages.remove(message);
     if (messages == null || arrived == null) {
@@ -160,17 +177,16 @@ public final class LogState {
     if (uncertainty.isUncertain(channel)) {
       // Some arrivals are missing from the log. Remove the messages that must have arrived before
       // the current message.
-      int before = messages.size();
-      messages
-          .values()
-          .removeIf(other -> uncertainty.arrivesBefore(other.sent(), other.sentAt(), arrived));
-      messagesInFlight -= before - messages.size();
+      messages.values().stream()
+          .filter(other -> uncertainty.arrivesBefore(other.sent(), other.sentAt(), arrived))
+          .forEach(other -> dropped.add(other.id()));
+      dropped.forEach(messages::remove);
+      messagesInFlight -= dropped.size();
     }
     uncertainty.arrived(channel, arrived, at);
   }
 
-  private void gap(String process, String reason) {
-    String what = "the log has a gap at %s: %s".formatted(process, reason);
+  private void gap(String process, String what) {
     for (String peer : balances.keySet()) {
       if (!peer.equals(process)) {
         uncertainty.gap(new Channel(process, peer), seq, at, what);
@@ -265,8 +281,9 @@ public final class LogState {
     return messagesInFlight;
   }
 
-  public boolean isDown(String process) {
-    return down.contains(process);
+  /** Returns "down" or "unreachable" if a process can't be asked, and otherwise {@code null}. */
+  public @Nullable String absence(String process) {
+    return down.contains(process) ? "down" : unreachable.contains(process) ? "unreachable" : null;
   }
 
   private boolean isRestoring() {

@@ -14,10 +14,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of asking one process after another for its balance and adding up the answers. {@code
  * difference} is the sum minus the bank's total. {@code errors} explains it, and is {@code null} if
- * the log lacks some of the transfers.
+ * the log lacks some of the transfers. If {@code still} is true, no money was moving, so the sum
+ * needed no luck to be right.
  */
 public record NaiveSum(
-    List<Answer> asked, BigInteger sum, @Nullable BigInteger difference, @Nullable Errors errors) {
+    List<Answer> asked,
+    BigInteger sum,
+    @Nullable BigInteger difference,
+    @Nullable Errors errors,
+    boolean still) {
 
   /** The balance includes the process's events up to the number {@code seq}. */
   public record Answer(String process, long at, long seq, long balance) {}
@@ -42,12 +47,15 @@ public record NaiveSum(
     events.stream()
         .filter(event -> event.at() <= times.getOrDefault(event.process(), 0L))
         .forEach(event -> counted.put(event.process(), event.seq()));
+    boolean still =
+        state.inFlightTotal().signum() == 0
+            && events.stream().allMatch(event -> event.details().change() == 0);
     Errors errors = advance(state, events, counted);
     List<Answer> answers = new ArrayList<>();
     BigInteger sum = BigInteger.ZERO;
     for (String process : processes) {
       Long balance = state.balances().get(process);
-      if (balance == null || state.isDown(process)) {
+      if (balance == null || state.absence(process) != null) {
         return null;
       }
       answers.add(
@@ -60,7 +68,7 @@ public record NaiveSum(
     }
     BigInteger difference = expected == null ? null : sum.subtract(BigInteger.valueOf(expected));
     boolean addsUp = errors.twice().subtract(errors.missed()).equals(difference);
-    return new NaiveSum(answers, sum, difference, addsUp ? errors : null);
+    return new NaiveSum(answers, sum, difference, addsUp ? errors : null, still);
   }
 
   /** Applies each process's events up to its number in {@code counted}. */

@@ -54,8 +54,8 @@ final class SnapshotHistory {
   @Nullable SnapshotTrack apply(Event event) {
     now = event.at();
     switch (event.details()) {
-      case EventDetails.Kill _ -> down.add(event.process());
-      case EventDetails.Restart _ -> {
+      case EventDetails.Kill _, EventDetails.Unreachable _ -> down.add(event.process());
+      case EventDetails.Restart _, EventDetails.Reachable _ -> {
         down.remove(event.process());
         tracks.values().forEach(track -> track.apply(event));
       }

@@ -100,7 +100,7 @@ public final class SnapshotTrack {
   private long last;
   private @Nullable String abort;
 
-  /** The processes that are down at the end of the log. */
+  /** The processes that are down or unreachable at the end of the log. */
   private final Set<String> down;
 
   /** The result that the initiator reported, if any. It can arrive before the events. */
@@ -114,11 +114,11 @@ public final class SnapshotTrack {
    */
   private boolean isGivenUp;
 
-  /** The duration that the snapshot had when it ended, in microseconds; {@code null} until then. */
-  private @Nullable Long duration;
-
   @Nullable NaiveSum naive;
   @Nullable Verdict verdict;
+
+  /** The processes that wouldn't have answered when the naive sum asked them. */
+  @JsonProperty List<String> silent = List.of();
 
   SnapshotTrack(
       LogShape shape,
@@ -140,18 +140,11 @@ public final class SnapshotTrack {
   void decide(BankSnapshot result) {
     if (decision == null) {
       decision = result;
-      settleDuration();
     }
   }
 
   private boolean hasFailedResult() {
     return decision != null && !isComplete();
-  }
-
-  private void settleDuration() {
-    if (!status().equals("UNDECIDED")) {
-      duration = durationMicros();
-    }
   }
 
   void apply(Event event) {
@@ -189,7 +182,7 @@ public final class SnapshotTrack {
         isGivenUp = true;
         abort = reason == null ? process + " abandoned the snapshot" : reason;
       }
-      case EventDetails.Restart _ -> {
+      case EventDetails.Restart _, EventDetails.Reachable _ -> {
         isGivenUp = hasFailedResult();
         return;
       }
@@ -204,7 +197,6 @@ public final class SnapshotTrack {
       default -> {}
     }
     last = seq;
-    settleDuration();
   }
 
   /** Returns whether the snapshot's last events are still to come, with no branch down. */
@@ -424,16 +416,18 @@ public final class SnapshotTrack {
     return logStart == null ? null : logStart.plus(firstRecord(), ChronoUnit.MICROS);
   }
 
+  /**
+   * Returns the duration that the bank has reported, as the terminal does. It includes the time in
+   * which the parts travel to the initiator, which the log doesn't show.
+   */
   @JsonProperty
   public long durationMicros() {
-    if (duration != null) {
-      return duration;
+    if (decision != null && decision.took().isPositive()) {
+      return decision.took().toNanos() / 1_000;
     }
     LongStream aborts =
         parts.values().stream().mapToLong(part -> requireNonNullElse(part.aborted, 0L));
-    return decision == null
-        ? Math.max(0, LongStream.concat(completions(), aborts).max().orElse(0) - firstRecord())
-        : decision.took().toNanos() / 1_000;
+    return Math.max(0, LongStream.concat(completions(), aborts).max().orElse(0) - firstRecord());
   }
 
   long firstRecord() {

@@ -47,18 +47,21 @@ public final class WatchedLog {
    * Consecutive events of the log. {@code state} is the state after the last event if there are too
    * many events to send all transfers, and otherwise {@code null}.
    */
-  public record Batch(List<Event> events, @Nullable LogState state) {}
+  public record Batch(List<ShownEvent> events, @Nullable LogState state) {}
 
   public record Signals(List<Signal> signals, long last) {}
 
   /**
-   * What the log's snapshots don't tell. Without it, the previous snapshot would look like the
-   * answer to a request.
+   * What users have asked for, as far as the log doesn't tell. Without it, the previous snapshot
+   * would look like the answer to a request, and a slow command would look ignored.
    *
    * @param awaited the initiators of the overdue requests whose snapshots aren't in the log
    * @param failure the latest request, if it has failed and no snapshot has started since
+   * @param pending the page's commands that are still waiting or running
+   * @param paused whether the bank's transfers are paused now
    */
-  public record Requests(List<String> awaited, @Nullable Failure failure) {}
+  public record Requests(
+      List<String> awaited, @Nullable Failure failure, List<Command> pending, boolean paused) {}
 
   /** A snapshot that has failed before any of its events reached the log. */
   public record Failure(String status, @Nullable String reason) {}
@@ -112,7 +115,7 @@ public final class WatchedLog {
     SnapshotTrack decided = snapshots.apply(event);
     if (decided != null) {
       if (decided.isWhole()) {
-        decided.naive = naive(decided);
+        addNaiveSum(decided);
       }
       signal(new Signal("snapshot", decided));
     }
@@ -128,15 +131,20 @@ public final class WatchedLog {
     return brokenOff;
   }
 
-  private @Nullable NaiveSum naive(SnapshotTrack snapshot) {
-    return snapshot.first() < history.first()
-        ? null
-        : NaiveSum.of(
-            history.at(snapshot.first() - 1),
+  private void addNaiveSum(SnapshotTrack snapshot) {
+    if (snapshot.first() < history.first()) {
+      return;
+    }
+    LogState state = history.at(snapshot.first() - 1);
+    snapshot.naive =
+        NaiveSum.of(
+            state,
             history.events(snapshot.first(), snapshot.last(), MAX_EVENTS),
             snapshot.firstRecord(),
             snapshot.completions().min().orElse(0), // Later events may not have arrived yet.
             shape.header().total());
+    snapshot.silent =
+        shape.processes().names().stream().filter(name -> state.absence(name) != null).toList();
   }
 
   public synchronized void decided(BankSnapshot decision) {
@@ -163,7 +171,9 @@ public final class WatchedLog {
             .toList(),
         failed == null
             ? null
-            : new Failure(failed.snapshot().status().name(), failed.snapshot().reason()));
+            : new Failure(failed.snapshot().status().name(), failed.snapshot().reason()),
+        commands.pending(),
+        commands.isPaused());
   }
 
   /**
@@ -218,14 +228,18 @@ public final class WatchedLog {
     return seq < history.first() - 1 || seq > history.last() ? null : history.at(seq);
   }
 
-  public synchronized List<Event> after(long seq, int max, Predicate<Event> wanted) {
-    List<Event> found = new ArrayList<>();
+  public synchronized List<ShownEvent> after(long seq, int max, Predicate<Event> wanted) {
+    List<ShownEvent> found = new ArrayList<>();
     for (long from = seq + 1; found.size() < max && from <= history.last(); ) {
       List<Event> events = history.events(from, Long.MAX_VALUE, MAX_IN_BATCH);
       if (events.isEmpty()) {
         break;
       }
-      events.stream().filter(wanted).limit(max - found.size()).forEach(found::add);
+      events.stream()
+          .filter(wanted)
+          .limit(max - found.size())
+          .map(history::shown)
+          .forEach(found::add);
       from = events.getLast().seq() + 1;
     }
     return found;
@@ -245,7 +259,8 @@ public final class WatchedLog {
     }
     List<Event> events = history.events(after + 1, Long.MAX_VALUE, MAX_IN_BATCH);
     return new Batch(
-        events, events.size() > MAX_TRANSFERS ? history.at(events.getLast().seq()) : null);
+        events.stream().map(history::shown).toList(),
+        events.size() > MAX_TRANSFERS ? history.at(events.getLast().seq()) : null);
   }
 
   public synchronized long lastSignal() {

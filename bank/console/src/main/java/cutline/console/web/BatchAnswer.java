@@ -1,6 +1,7 @@
 package cutline.console.web;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import cutline.console.log.ShownEvent;
 import cutline.console.log.WatchedLog;
 import cutline.trace.Event;
 import cutline.trace.EventDetails;
@@ -17,18 +18,20 @@ record BatchAnswer(
     long seq,
     long at,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable StateAnswer state,
-    List<Event> events) {
+    List<ShownEvent> events) {
 
   static BatchAnswer of(
       String run, long after, WatchedLog.Batch batch, @Nullable StateAnswer state) {
-    List<Event> events = batch.events();
+    List<ShownEvent> events = batch.events();
     return new BatchAnswer(
         run,
         after,
-        events.getLast().seq(),
-        events.getLast().at(),
+        events.getLast().event().seq(),
+        events.getLast().event().at(),
         state,
-        state == null ? events : events.stream().filter(event -> !isTransfer(event)).toList());
+        state == null
+            ? events
+            : events.stream().filter(shown -> !isTransfer(shown.event())).toList());
   }
 
   private static boolean isTransfer(Event event) {

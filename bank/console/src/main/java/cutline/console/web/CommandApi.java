@@ -41,7 +41,7 @@ final class CommandApi {
     if (!log.commands().submit(command)) {
       throw new TooManyRequestsResponse("Too many commands are waiting.");
     }
-    request.status(202).json(Map.of("accepted", true));
+    request.status(202).json(Map.of("accepted", true, "requests", log.requests()));
   }
 
   /** Reads a request's JSON. */

@@ -1,8 +1,8 @@
 package cutline.console.web;
 
 import cutline.console.log.LogState;
+import cutline.console.log.ShownEvent;
 import cutline.console.log.WatchedLog;
-import cutline.trace.Event;
 import cutline.trace.EventJson;
 import cutline.trace.EventLog;
 import cutline.trace.export.ShiVizLog;
@@ -37,7 +37,7 @@ final class LogApi {
   private final Semaphore exporting = new Semaphore(MAX_EXPORTS);
 
   private record EventsAnswer(
-      String run, long first, long last, boolean brokenOff, List<Event> events) {}
+      String run, long first, long last, boolean brokenOff, List<ShownEvent> events) {}
 
   LogApi(String run, WatchedLogs logs) {
     this.run = run;
@@ -109,7 +109,7 @@ final class LogApi {
     }
     String types = request.queryParam("types");
     List<String> wanted = types == null ? List.of() : List.of(types.split(","));
-    List<Event> events =
+    List<ShownEvent> events =
         log.after(after, limit, event -> types == null || wanted.contains(event.details().type()));
     request.json(new EventsAnswer(run, log.first(), log.last(), log.isBrokenOff(), events));
   }

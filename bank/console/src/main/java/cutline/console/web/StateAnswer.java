@@ -5,13 +5,14 @@ import cutline.console.log.Command;
 import cutline.console.log.LogInfo;
 import cutline.console.log.LogState;
 import cutline.console.log.RecordedPart;
+import cutline.console.log.ShownEvent;
 import cutline.console.log.WatchedLog;
-import cutline.trace.Event;
 import cutline.trace.LogHeader;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The response to {@code GET /api/state}. */
@@ -30,22 +31,23 @@ record StateAnswer(
     Map<String, String> states,
     List<RecordedPart> recordings,
     Collection<Command.Kind> commands,
-    boolean paused,
     boolean brokenOff,
-    List<Event> events) {
+    List<ShownEvent> events) {
 
   static StateAnswer of(
       String run,
       WatchedLog log,
       LogState state,
-      List<Event> events,
+      List<ShownEvent> events,
       Collection<Command.Kind> commands) {
     LogHeader header = log.shape().header();
     var channels = log.shape().channels();
     List<RecordedPart> recordings = log.recordedParts(state.seq());
     Map<String, String> states = new LinkedHashMap<>();
     for (String process : header.processes().names()) {
-      states.put(process, state.isDown(process) ? "down" : recordingState(process, recordings));
+      states.put(
+          process,
+          Objects.requireNonNullElse(state.absence(process), recordingState(process, recordings)));
     }
     return new StateAnswer(
         run,
@@ -64,7 +66,6 @@ record StateAnswer(
         states,
         recordings,
         commands,
-        log.commands().isPaused(),
         log.isBrokenOff(),
         events);
   }

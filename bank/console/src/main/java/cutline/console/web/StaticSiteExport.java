@@ -7,6 +7,7 @@ import cutline.console.lesson.Lessons;
 import cutline.console.lesson.Scenario;
 import cutline.console.log.LogInfo;
 import cutline.console.log.LogShape;
+import cutline.console.log.ShownEvent;
 import cutline.console.log.SnapshotTrack;
 import cutline.console.log.WatchedLog;
 import cutline.simulation.scenario.MessageChanges;
@@ -57,7 +58,7 @@ public final class StaticSiteExport {
       SimulationApi.LogEntry info,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SimulationAnswer run,
       List<StateAnswer> states,
-      List<Event> events,
+      List<ShownEvent> events,
       List<SnapshotTrack> snapshots,
       Map<String, SpaceTimeDiagram> diagrams) {}
 
@@ -132,7 +133,7 @@ public final class StaticSiteExport {
 
   private static LogAnswers answers(WatchedLogs.Entry entry, @Nullable SimulationAnswer run) {
     WatchedLog log = entry.log();
-    List<Event> events = log.after(0, Integer.MAX_VALUE, _ -> true);
+    List<ShownEvent> events = log.after(0, Integer.MAX_VALUE, _ -> true);
     List<SnapshotTrack> snapshots = log.snapshots(Integer.MAX_VALUE, List::copyOf);
     Map<String, SpaceTimeDiagram> diagrams = new LinkedHashMap<>();
     Diagrams drawing = new Diagrams(log);
@@ -150,10 +151,10 @@ public final class StaticSiteExport {
   }
 
   /** Returns the states that the page can't compute from an earlier state and the events. */
-  private static List<StateAnswer> states(WatchedLog log, List<Event> events) {
+  private static List<StateAnswer> states(WatchedLog log, List<ShownEvent> events) {
     List<StateAnswer> states = new ArrayList<>();
     for (long seq = 0; seq <= events.size(); seq++) {
-      Event last = seq == 0 ? null : events.get(Math.toIntExact(seq - 1));
+      Event last = seq == 0 ? null : events.get(Math.toIntExact(seq - 1)).event();
       boolean isOpaque =
           last != null
               && (last.details() instanceof EventDetails.Restore

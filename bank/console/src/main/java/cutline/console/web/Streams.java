@@ -126,7 +126,7 @@ final class Streams implements AutoCloseable {
         StateAnswer answer =
             state == null ? null : StateAnswer.of(run, log, state, List.of(), commands);
         String text = EventJson.text(BatchAnswer.of(run, after, batch, answer));
-        after = batch.events().getLast().seq();
+        after = batch.events().getLast().event().seq();
         send(out, "batch", run + "/" + after, text);
         pause =
             Math.clamp(text.length() / MAX_BYTES_PER_MILLI, pause, KEEP_ALIVE_INTERVAL.toMillis());

@@ -277,15 +277,15 @@ class SnapshotTrackTest {
   }
 
   @Test
-  void theBanksResultDoesNotChangeTheDuration() throws Exception {
+  void theDurationIsTheOneThatTheBankReports() throws Exception {
     Run run = run("marker-rules");
     WatchedLog log = WatchedLog.live(INFO, LogShape.of(run.log()));
     run.log().events().forEach(log::add);
     SnapshotTrack track = log.snapshots(1, List::getFirst);
-    long duration = track.durationMicros();
+    assertThat(track.durationMicros()).isPositive();
     log.decided(
-        new BankSnapshot(run.result().snapshot(), 30, Instant.EPOCH, Duration.ofDays(1), 0));
-    assertThat(track.durationMicros()).isEqualTo(duration);
+        new BankSnapshot(run.result().snapshot(), 30, Instant.EPOCH, Duration.ofMillis(4_700), 0));
+    assertThat(track.durationMicros()).isEqualTo(4_700_000);
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -93,6 +94,7 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
           TimeUnit.SECONDS,
           new ArrayBlockingQueue<>(MAX_WAITING),
           Thread.ofPlatform().daemon().name("commands").factory());
+  private final List<Command> pending = new CopyOnWriteArrayList<>();
   private volatile boolean paused;
   private int turn;
 
@@ -127,13 +129,29 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
   }
 
   @Override
+  public List<Command> pending() {
+    return List.copyOf(pending);
+  }
+
+  @Override
   public boolean submit(Command command) {
-    return enqueue(() -> {
-      Notice notice = carryOut(command);
-      if (notice != null) {
-        listener.notice(notice);
-      }
-    });
+    pending.add(command);
+    boolean isQueued =
+        enqueue(() -> {
+          Notice notice;
+          try {
+            notice = carryOut(command);
+          } finally {
+            pending.remove(command);
+          }
+          if (notice != null) {
+            listener.notice(notice);
+          }
+        });
+    if (!isQueued) {
+      pending.remove(command);
+    }
+    return isQueued;
   }
 
   /** Runs a task after all earlier tasks. Returns false if too many tasks are already waiting. */
@@ -238,7 +256,7 @@ public final class BankCommands implements CommandHandler, AutoCloseable {
     try (BankConnection connection = connector.connectPresent(ANSWER_TIMEOUT)) {
       SequencedMap<String, Long> balances = connection.naiveBalances();
       List<String> lines =
-          NaiveSumText.lines(bank.total(), bank.names(), balances, connector.absent());
+          NaiveSumText.lines(bank.total(), bank.names(), balances, connector.absent(), paused);
       return new Notice(String.join("\n", lines), command, true, balances);
     }
   }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes one member's events on to the page's log, and marks a gap wherever the member wasn't
- * observed.
+ * observed. A member that doesn't answer may just be slow, so the log never says that it was
+ * killed.
  */
 final class MemberView implements EventFetcher.Sink {
 
@@ -32,7 +33,6 @@ final class MemberView implements EventFetcher.Sink {
   private final LongUnaryOperator startEpoch;
   private final Consumer<LocalEvent> log;
   private final Consumer<String> notices;
-  private @Nullable Long balance;
   private boolean wasObserved;
   private boolean isUnreachable;
   private String lastRefusal = "";
@@ -75,8 +75,7 @@ final class MemberView implements EventFetcher.Sink {
   public void resumed() {
     if (isUnreachable) {
       isUnreachable = false;
-      add(MemberEventWriter.now(), new EventDetails.Restart(balance));
-      notices.accept(member + " is online.");
+      addUntimed(new EventDetails.Reachable());
     }
   }
 
@@ -106,8 +105,7 @@ final class MemberView implements EventFetcher.Sink {
   public void unreachable(String reason) {
     if (!isUnreachable) {
       isUnreachable = true;
-      add(MemberEventWriter.now(), new EventDetails.Kill());
-      notices.accept("%s can't be observed: %s.".formatted(member, reason));
+      addUntimed(new EventDetails.Unreachable());
     }
   }
 
@@ -119,9 +117,17 @@ final class MemberView implements EventFetcher.Sink {
     }
   }
 
+  /**
+   * Adds an event at the time of the member's previous event. A member's times never decrease in
+   * the log, so the current time would replace the times of all events that a slow member reports
+   * late.
+   */
+  private void addUntimed(EventDetails details) {
+    log.accept(new LocalEvent(member, 0, details));
+  }
+
   private void add(long at, EventDetails details) {
     long now = MemberEventWriter.now();
-    balance = details.balance() == null ? balance : details.balance();
     boolean isCredible = at > now - MAX_CLOCK_ERROR && at < now + MAX_CLOCK_ERROR;
     log.accept(new LocalEvent(member, isCredible ? at : now, details));
   }

@@ -15,7 +15,8 @@ public final class NaiveSumText {
       long expected,
       List<String> branches,
       SequencedMap<String, Long> balances,
-      SequencedMap<String, String> absent) {
+      SequencedMap<String, String> absent,
+      boolean isPaused) {
     long sum = balances.values().stream().mapToLong(Long::longValue).sum();
     List<String> silent =
         branches.stream()
@@ -30,7 +31,7 @@ public final class NaiveSumText {
     } else if (sum > expected) {
       verdict = "✗ $%,d too much".formatted(sum - expected);
     } else {
-      verdict = "right, but only by luck";
+      verdict = isPaused ? "right: nothing was moving" : "right, but only by luck";
     }
     return List.of(
         "Naive sum  balances $%,-8d %s".formatted(sum, verdict),

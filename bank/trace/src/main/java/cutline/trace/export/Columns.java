@@ -43,6 +43,7 @@ final class Columns {
 
   private final boolean withMarkers;
   private int count;
+  private int lastSend = -1;
   private int cutColumn = -1;
   private @Nullable Event blocker;
 
@@ -120,7 +121,12 @@ final class Columns {
       String key = key(cause.from(), event.process(), cause.message());
       column = Math.max(column, sent.getOrDefault(key, -1) + 1);
     }
+    if (event.details() instanceof EventDetails.Restore) {
+      // The arrows of voided messages end at a restore, and must not point backward.
+      column = Math.max(column, lastSend + 1);
+    }
     if (event.details() instanceof EventDetails.Outgoing outgoing) {
+      lastSend = Math.max(lastSend, column);
       sent.put(key(event.process(), outgoing.to(), outgoing.message()), column);
     }
     last.put(event.process(), triggers.contains(event.seq()) ? column - 1 : column);

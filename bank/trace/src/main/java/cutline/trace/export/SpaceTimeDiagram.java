@@ -48,6 +48,8 @@ public record SpaceTimeDiagram(
    * @param caused the {@link Event#seq} of the event in which the receiver recorded its state
    *     because this transfer had arrived, or {@code null} if there is none. The arrow ends there,
    *     unless a cut is drawn as a straight line
+   * @param voided the {@link Event#seq} of the restore that voided the message, or {@code null} if
+   *     none is drawn. The arrow ends there
    * @param forward the snapshots at whose cuts the message was in flight
    * @param backward the snapshots that the message proves inconsistent
    */
@@ -60,6 +62,7 @@ public record SpaceTimeDiagram(
       @Nullable Long sent,
       @Nullable Long received,
       @Nullable Long caused,
+      @Nullable Long voided,
       List<String> forward,
       List<String> backward,
       List<String> recorded) {}
@@ -130,7 +133,7 @@ public record SpaceTimeDiagram(
             .toList(),
         Stream.concat(messages.all().stream(), messages.repeated().stream())
             .filter(message -> isDrawn(message, columns))
-            .map(message -> arrow(message, columns, cuts, caused))
+            .map(message -> arrow(message, verified.voidedBy(message), columns, cuts, caused))
             .toList(),
         drawn);
   }
@@ -152,7 +155,11 @@ public record SpaceTimeDiagram(
   }
 
   private static Arrow arrow(
-      LoggedMessage message, Columns columns, List<Cut> cuts, Map<String, Long> caused) {
+      LoggedMessage message,
+      @Nullable Event voided,
+      Columns columns,
+      List<Cut> cuts,
+      Map<String, Long> caused) {
     boolean isMoney = message.snapshot() == null;
     String from = message.channel().from();
     String to = message.channel().to();
@@ -165,7 +172,8 @@ public record SpaceTimeDiagram(
         drawn(message.sent(), columns),
         drawn(message.received(), columns),
         caused.get(Columns.key(from, to, message.id())),
-        snapshots(cuts, cut -> isMoney && cut.crossesForward(message)),
+        drawn(voided, columns),
+        snapshots(cuts, cut -> isMoney && cut.crossesForward(message) && !cut.isBefore(voided)),
         snapshots(cuts, cut -> isMoney && cut.crossesBackward(message)),
         message.recorded());
   }
