@@ -16,6 +16,8 @@
  * @property {string[]} [recorded]
  * @property {string} [reason]
  * @property {string} [peer]
+ * @property {{arrived: string[], uncertain: string|null}} [correction] what the server has inferred from the event:
+ *     the other messages in its channel that are no longer in flight, and why the total is uncertain now
  *
  * @typedef {object} InFlight
  * @property {string} from
@@ -54,7 +56,6 @@
  * @property {number} restoredAt the latest restore's first event; 0 if there was none
  * @property {{sent: number, received: number}} counts
  * @property {string[]} commands
- * @property {boolean} paused
  * @property {boolean} brokenOff whether a live log will get no more events
  *
  * @typedef {object} Batch
@@ -73,9 +74,11 @@
  * @property {Object<string, number>} [balances]
  * @property {number} [sum]
  *
- * @typedef {object} Requests requests for snapshots that aren't in the log
+ * @typedef {object} Requests what users have asked for, as far as the log doesn't tell
  * @property {string[]} awaited the branches that were asked for a snapshot, but haven't started it
  * @property {{status: string, reason: string|null}|null} failure the latest request, if it has failed and no snapshot has started since
+ * @property {{kind: string, process: string|null}[]} pending the commands that are still waiting or running
+ * @property {boolean} paused whether transfers are paused now
  *
  * @typedef {object} Member one process's part in a snapshot
  * @property {string} process
@@ -114,7 +117,8 @@
  * @property {boolean} lacksEvents whether it has finished, but the log lacks some of its events
  * @property {string[]} waitingFor the processes that are down while it is undecided
  * @property {{asked: {process: string, at: number, seq: number, balance: number}[], sum: number,
- *     difference: number|null, errors: {missed: number, twice: number}|null}|null} naive
+ *     difference: number|null, errors: {missed: number, twice: number}|null, still: boolean}|null} naive
+ * @property {string[]} silent the processes that wouldn't have answered the naive sum
  * @property {Violation[]|null} violations
  *
  * @typedef {object} LogInfo
@@ -145,6 +149,7 @@
  * @property {number|null} sent
  * @property {number|null} received
  * @property {number|null} caused the `record` event that the transfer caused, if any
+ * @property {number|null} voided the `restore` event that voided the message, if any
  * @property {string[]} forward the snapshots at whose cuts it was in flight
  * @property {string[]} backward
  * @property {string[]} recorded

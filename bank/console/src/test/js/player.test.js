@@ -16,42 +16,71 @@ const { Player } = await import("../../main/resources/cutline/console/page/playe
 /** A log, with the state after each event. */
 class Log {
   events = [];
-  states = [{ balances: { A: 1_000, B: 1_000, C: 1_000 }, flights: [], restoring: 0 }];
+  states = [{ balances: { A: 1_000, B: 1_000, C: 1_000 }, flights: [], restoring: 0, uncertain: null }];
+  /** The events that follow a kill, and the ids of the transfers whose receipts the kills have lost. */
+  #next = [];
+  #hidden = new Set();
 
   get last() {
     return this.events.length;
   }
 
-  /** Adds a transfer's event, a gap, or the next event of a restore. A restore undoes all transfers. */
+  /** Adds a transfer's event, or the next event of a kill or a restore. A restore undoes all transfers. */
   grow(random) {
     const seq = this.last + 1;
-    let { balances, flights, restoring } = structuredClone(this.states.at(-1));
+    let { balances, flights, restoring, uncertain } = structuredClone(this.states.at(-1));
     let event;
-    if (restoring > 0 || random(120) === 0) {
+    if (this.#next.length > 0) {
+      event = this.#next.shift();
+      balances[event.process] = event.balance ?? balances[event.process];
+      if (event.type === "gap") {
+        uncertain = "a kill";
+        event.correction = { arrived: [], uncertain };
+      }
+    } else if (restoring > 0 || random(120) === 0) {
       event = { type: "restore", process: NAMES[restoring], snapshot: "A.1.1" };
       [balances[event.process], flights, restoring] = [1_000, [], (restoring + 1) % NAMES.length];
-    } else if (random(200) === 0) {
-      event = { type: "gap", process: "A" };
-    } else if (random(6) < flights.length) {
-      const [{ from, to, id, amount }] = flights.splice(random(flights.length), 1);
+      uncertain = null;
+      this.#hidden.clear();
+    } else if (random(100) === 0) {
+      // The branch has received all its money, but the log shows that only in its balance after the restart.
+      const process = NAMES[random(3)];
+      const lost = flights.filter(({ id, to }) => to === process && !this.#hidden.has(id));
+      lost.forEach(({ id }) => this.#hidden.add(id));
+      const balance = lost.reduce((sum, { amount }) => sum + amount, balances[process]);
+      event = { type: "kill", process };
+      this.#next.push({ type: "gap", process }, { type: "restart", process, balance });
+    } else if (random(6) < flights.length - this.#hidden.size) {
+      const moving = flights.filter(({ id }) => !this.#hidden.has(id));
+      const { from, to, id, amount } = moving[random(moving.length)];
+      const arrived = flights
+        .filter((one) => one.from === from && one.to === to && this.#hidden.delete(one.id))
+        .map(({ id }) => id);
+      flights = flights.filter((one) => one.id !== id && !arrived.includes(one.id));
       event = { type: "receive", process: to, from, message: id, amount };
       balances[to] += amount;
+      if (uncertain) {
+        uncertain = this.#hidden.size > 0 ? uncertain : null;
+        event.correction = { arrived, uncertain };
+      }
     } else {
       const [from, to] = NAMES.toSpliced(random(3), 1).sort(() => random(2) - 0.5);
       event = { type: "send", process: from, to, message: `m${seq}`, amount: 1 + random(9) };
       balances[from] -= event.amount;
       flights.push({ from, to, id: event.message, amount: event.amount, seq });
     }
-    this.events.push({ seq, at: seq * 10_000, balance: balances[event.process], ...event });
-    this.states.push({ balances, flights, restoring });
+    // A transfer's event may leave out the balance.
+    const balance = event.message && random(4) === 0 ? undefined : balances[event.process];
+    this.events.push({ seq, at: seq * 10_000, balance, ...event });
+    this.states.push({ balances, flights, restoring, uncertain });
   }
 
   /** The server's answer to a request for a state. */
   state(seq, count) {
-    const { balances, flights, restoring } = this.states[seq];
+    const { balances, flights, restoring, uncertain } = this.states[seq];
     return {
       ...{ run: "1", mode: "live", bug: null, first: 1, last: this.last, processes: NAMES, channels: null },
-      ...{ expected: 3_000, uncertain: null, markers: [], states: {}, recordings: [], restoredAt: 0 },
+      ...{ expected: 3_000, uncertain, markers: [], states: {}, recordings: [], restoredAt: 0 },
       ...{ seq, at: seq * 10_000, balances, total: restoring > 0 ? null : 3_000 },
       inFlight: flights.map(({ from, to, id, amount, seq }) => {
         return { from, to, ids: [id], amounts: [amount], sent: [seq], sentAt: [seq * 10_000] };
@@ -111,7 +140,9 @@ function connect(log, random) {
 function assertShows(player, log) {
   const { state, seq, recent } = player;
   if (state?.known) {
-    const { balances, flights } = log.states[seq];
+    const { balances, flights, uncertain } = log.states[seq];
+    assert.equal(state.uncertain, uncertain, `the doubt after event ${seq}`);
+    assert.ok(uncertain || state.total === 3_000, `the total after event ${seq} is ${state.total}`);
     assert.deepEqual(Object.fromEntries(state.balances), balances, `the balances after event ${seq}`);
     assert.deepEqual(state.flights.map(({ id }) => id).sort(), flights.map(({ id }) => id).sort(), `after ${seq}`);
   }
@@ -151,7 +182,7 @@ async function play(seed) {
     }
     await frame();
   }
-  while (log.states.at(-1).restoring > 0) {
+  while (log.states.at(-1).restoring > 0 || log.states.at(-1).uncertain) {
     log.grow(random);
   }
   player.speed = 1;

@@ -24,7 +24,7 @@ const EFFECTS = {
   restore: ({ type }) => type === "restore",
 };
 
-const NO_REQUESTS = { awaited: [], failure: null };
+const NO_REQUESTS = { awaited: [], failure: null, pending: [], paused: false };
 
 export class App extends EventTarget {
   /** @type {Player} */
@@ -39,15 +39,33 @@ export class App extends EventTarget {
   requests = NO_REQUESTS;
   /** Whether the user has straightened the cut. */
   straight = false;
-  /** @type {string|null} the id of the snapshot that the user chose; null to show the newest */
-  pinned = null;
+  /** Whether `snapshots` has been fetched for the open log. */
+  hasSnapshots = false;
+  /** @type {string|null} */
+  #pinned = null;
+  /** The number of the log's newest event when the user chose the snapshot. */
+  #pinnedAt = 0;
   /** @type {string|undefined} the id of the snapshot that the user has cleared from the picture */
   cleared;
   /** @type {string|null} the selected process, to which kill and restart apply */
   chosen = null;
   /** @type {Object<string, number>|null} the answers of the branches that were asked for their balances, one after another */
   naive = null;
+  /** Whether transfers were paused when the branches gave those answers. */
+  wasPaused = false;
   #turn = 0;
+  /** @type {Set<{kind: string, process: string|null}>} the commands that the server hasn't accepted yet */
+  #unsent = new Set();
+
+  /** The id of the snapshot that the user chose; null to show the newest. */
+  get pinned() {
+    return this.#pinned;
+  }
+
+  set pinned(snapshot) {
+    this.#pinned = snapshot;
+    this.#pinnedAt = this.player.last;
+  }
 
   /** Opens a log. The page keeps showing the old log until the new log has loaded. @param {string} log @param {number|null} [at] */
   async open(log, at = null) {
@@ -58,9 +76,6 @@ export class App extends EventTarget {
     }
     player.addEventListener("event", (event) => {
       const { type, snapshot } = /** @type {CustomEvent} */ (event).detail;
-      if (type === "restore" && (player.following || player.slow)) {
-        this.pinned = null; // Otherwise, the old snapshot would hide those after the restore.
-      }
       const text = `Restored snapshot ${snapshot}.`;
       // A restore restarts the stream, which may then miss the server's notice. The page therefore shows a notice
       // for the restore events, but only once, although every branch has such an event.
@@ -83,7 +98,9 @@ export class App extends EventTarget {
     this.pinned = null;
     this.cleared = undefined;
     this.naive = null;
+    this.wasPaused = false;
     this.snapshots = [];
+    this.hasSnapshots = false;
     this.requests = NO_REQUESTS;
     this.straight = false;
     this.dispatchEvent(new CustomEvent("player"));
@@ -110,9 +127,9 @@ export class App extends EventTarget {
 
   /** @returns {Promise<boolean>} whether it succeeded */
   async refreshSnapshots() {
-    const { player } = this;
+    const { player, requests: before } = this;
     /** @type {[Snapshot[]|null, import("./types.js").Requests]} */
-    const [snapshots, requests] = await Promise.all([
+    const [snapshots, fetched] = await Promise.all([
       get("/api/snapshots", { log: player.log, limit: MAX_SNAPSHOTS }).catch(() => null),
       player.mode === "live" ? get("/api/requests", { log: player.log }).catch(() => this.requests) : NO_REQUESTS,
     ]);
@@ -123,6 +140,8 @@ export class App extends EventTarget {
     }
     const done = snapshots !== null && this.player === player;
     if (done) {
+      // If a command or a notice has updated the requests meanwhile, the fetched ones may be older.
+      const requests = this.requests === before ? fetched : this.requests;
       const news = (/** @type {Snapshot[]} */ all) =>
         all.map((one) => [one.id, one.status, one.last, one.durationMicros, one.reason, one.waitingFor]).join();
       const isNew =
@@ -131,6 +150,7 @@ export class App extends EventTarget {
         JSON.stringify(requests) !== JSON.stringify(this.requests);
       this.requests = requests;
       this.snapshots = snapshots;
+      this.hasSnapshots = true;
       if (this.pinned === shown && !snapshots.some(({ id }) => id === shown)) {
         this.notify(`The log has no snapshot ${shown}, so the newest is shown.`, "bad");
         this.pinned = null;
@@ -207,6 +227,18 @@ export class App extends EventTarget {
     this.player.state?.recordings.forEach((recording) => (recording.running &&= !this.#resultOf(recording.id)));
   }
 
+  /**
+   * Shows the newest snapshot again if one has started after a restore, because the restored snapshot would hide all
+   * later ones. The restore itself keeps the choice, so that nothing changes under the user's pointer.
+   */
+  unpinAfterRestore() {
+    const { state, following, slow } = this.player;
+    const restoredAt = Number(state?.restoredAt);
+    if ((following || slow) && restoredAt > this.#pinnedAt && Number(state?.newest?.first) > restoredAt) {
+      this.pin(null);
+    }
+  }
+
   /** Deselects the chosen branch or, if there is none, clears the snapshot from the picture. */
   clear() {
     this.cleared = this.chosen === null ? this.recording?.id : this.cleared;
@@ -224,6 +256,16 @@ export class App extends EventTarget {
   /** @param {string} command */
   may(command) {
     return this.player.json?.commands.includes(command) ?? false;
+  }
+
+  /** The commands of a kind that are still waiting or running. @param {string} command */
+  pending(command) {
+    return [...this.#unsent, ...this.requests.pending].filter(({ kind }) => kind === command);
+  }
+
+  /** The branches that are being restarted. */
+  get restarting() {
+    return [...new Set(this.pending("restart").map(({ process }) => String(process)))];
   }
 
   /** Returns the view to the present, because that is what a command acts on. */
@@ -250,18 +292,29 @@ export class App extends EventTarget {
       this.notify(this.reasonForNoControl);
       return;
     }
-    await this.present();
-    this.player.skipTo(EFFECTS[command]);
-    if (command === "snapshot" || command === "restore") {
-      // The user now wants to see what happens next.
-      this.pin(null);
+    // Snapshots may overlap. Any other command would only repeat the pending one.
+    if (command !== "snapshot" && this.pending(command).some((one) => one.process === process)) {
+      return;
     }
+    const unsent = { kind: command, process };
+    this.#unsent.add(unsent);
+    // A restore keeps its snapshot on the screen. After a request for a snapshot, the user wants to see the new one.
+    if (command === "snapshot" || command === "restore") {
+      this.pinned = snapshot ?? null;
+    }
+    this.dispatchEvent(new CustomEvent("snapshots"));
     try {
-      await post("/api/commands", { command, process, snapshot });
+      await this.present();
+      this.player.skipTo(EFFECTS[command]);
+      const { player } = this;
+      const { requests } = await post("/api/commands", { command, process, snapshot });
+      this.requests = this.player === player ? requests : this.requests;
     } catch (error) {
       this.player.skipTo(undefined);
       this.notify(explain(error), "bad");
     }
+    this.#unsent.delete(unsent);
+    this.dispatchEvent(new CustomEvent("snapshots"));
   }
 
   /**
@@ -283,15 +336,17 @@ export class App extends EventTarget {
   /** @param {string} name @param {any} detail */
   #onPlayerEvent(name, detail) {
     if (name === "notice") {
-      const { command, done, text, balances } = /** @type {import("./types.js").Notice} */ (detail);
+      const { command, process, done, text, balances } = /** @type {import("./types.js").Notice} */ (detail);
       if (command && !done) {
         this.player.skipTo(undefined);
       }
+      const isPause = done && (command === "pause" || command === "resume");
+      const pending = this.requests.pending.filter((one) => one.kind !== command || one.process !== process);
+      this.requests = { ...this.requests, pending, paused: isPause ? command === "pause" : this.requests.paused };
       if (balances) {
         this.naive = balances;
-      } else if (this.player.json && done && (command === "pause" || command === "resume")) {
-        this.player.json.paused = command === "pause";
-      } else if (!(done && command === "restore" && this.player.following)) {
+        this.wasPaused = this.requests.paused;
+      } else if (!isPause && !(done && command === "restore" && this.player.following)) {
         this.notify(text, done ? "" : "bad");
       }
     }

@@ -8,7 +8,8 @@ import { exported } from "./site.js";
 /** @typedef {import("./app.js").App} App */
 
 /** The elements that belong to a picture. */
-const PICTURES = "bank-stage, space-time, run-strip.veil, snapshot-gantt, .panels section";
+const PICTURES =
+  "bank-stage, space-time, run-strip.veil, snapshot-gantt, .panels section, .titles > :not(button), :is(.picture, .pictures) > .legend";
 /** The styles that a picture needs, because an SVG file has no style sheet. */
 const STYLES =
   "fill stroke stroke-width stroke-dasharray stroke-linecap opacity font-family font-size font-weight text-anchor".split(
@@ -46,7 +47,10 @@ function picture() {
   ];
   const all = s("svg", { xmlns: "http://www.w3.org/2000/svg", width, height, viewBox: `${x} ${y} ${width} ${height}` });
   all.append(s("rect", { x, y, width, height, fill: getComputedStyle(document.body).backgroundColor }));
-  for (const one of shown.flatMap((each) => [...each.querySelectorAll(":not(svg *)")])) {
+  for (const one of shown.flatMap((each) => [each, ...each.querySelectorAll(":not(svg *)")])) {
+    if (!one.checkVisibility({ visibilityProperty: true })) {
+      continue;
+    }
     if (one instanceof HTMLCanvasElement) {
       // Only the saved file may load this image, because the page's security policy forbids data URLs.
       all.append(s("image", { ...place(one), "data-href": one.toDataURL() }));
@@ -57,7 +61,7 @@ function picture() {
       frame.width = Math.min(frame.width, parseFloat(getComputedStyle(parent, "::after").left) || Infinity);
       const inside = place(one);
       all.append(s("svg", frame, set(styled(one), { x: inside.x - frame.x, y: inside.y - frame.y })));
-    } else if (one.childElementCount === 0 && one.textContent && one.checkVisibility({ visibilityProperty: true })) {
+    } else if (one.childElementCount === 0 && one.textContent) {
       for (const line of lines(one)) {
         const { x, y, height } = place(line);
         all.append(styled(one, s("text", { x, y: y + height * 0.8 }, line.toString())));
@@ -91,6 +95,7 @@ function lines(element) {
 /** Copies an element and its styles. @param {Element} from @param {Element} [to] */
 function styled(from, to = /** @type {Element} */ (from.cloneNode())) {
   const style = getComputedStyle(from);
+  to.removeAttribute("style"); // It may use the page's variables.
   for (const name of STYLES) {
     to.setAttribute(name, style.getPropertyValue(name));
   }

@@ -26,7 +26,6 @@ class BankScreen extends HTMLElement {
   #stage = /** @type {import("./bank-stage.js").BankStage} */ (h(/** @type {any} */ ("bank-stage")));
   #events = /** @type {import("./event-list.js").EventList} */ (h(/** @type {any} */ ("event-list")));
   #table = /** @type {import("./state-table.js").StateTable} */ (h(/** @type {any} */ ("state-table")));
-  #paused = h("p", { class: "paused", role: "status" }, "‖ Transfers are paused");
   #commands = h("div", { class: "commands", role: "group", "aria-label": "Commands" });
   #last = h("div", { class: "last" });
   #why = h("p", { class: "why", role: "status" });
@@ -40,7 +39,7 @@ class BankScreen extends HTMLElement {
       h(
         "section",
         { class: "picture", "aria-label": "The bank" },
-        h("div", { class: "stage" }, this.#stage, this.#table, this.#paused),
+        h("div", { class: "stage" }, this.#stage, this.#table),
         bankLegend(),
       ),
       h("aside", { "aria-label": "Snapshot and events" }, this.#commands, this.#last, this.#why, this.#events),
@@ -61,6 +60,7 @@ class BankScreen extends HTMLElement {
           "button",
           {
             type: "button",
+            "data-command": command,
             disabled: !app.may(String(command)),
             title: !app.may(String(command)) && app.reasonForNoControl,
             onclick: () => app.dispatchEvent(new CustomEvent("act", { detail: command })),
@@ -127,17 +127,18 @@ class BankScreen extends HTMLElement {
 
   update() {
     const app = /** @type {App} */ (this.#app);
-    const paused = app.player.json?.paused ?? false;
+    const paused = app.requests.paused;
     const state = /** @type {CutState} */ (app.player.state);
     const { pictured } = app;
     this.#stage.chosen = app.chosen;
+    this.#stage.restarting = app.player.following ? app.restarting : [];
     this.#stage.show(state, pictured);
     this.#table.show(state, pictured);
-    this.#paused.hidden = !paused;
     this.#showSnapshot(state);
     setText(this.#why, (app.player.leisurely && pictured?.step?.sentence) || "");
     if (this.#pause) {
       this.#pause.data = paused ? "Resume transfers" : "Pause transfers";
+      this.#pause.parentElement?.setAttribute("data-command", paused ? "resume" : "pause");
     }
   }
 }

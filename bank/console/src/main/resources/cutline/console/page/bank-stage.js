@@ -59,6 +59,8 @@ export class BankStage extends HTMLElement {
   chosen = null;
   /** @type {Object<string, number>|null} the answers of the branches that were asked for their balances */
   said = null;
+  /** @type {string[]} the branches that are being restarted */
+  restarting = [];
   drawn = 0;
 
   connectedCallback() {
@@ -204,7 +206,11 @@ export class BankStage extends HTMLElement {
   #update(state, layout) {
     const recording = this.#recording;
     for (const [name, node] of this.#nodes) {
-      const phase = state.down.has(name) ? "down" : (recording?.phase(name) ?? "up");
+      const phase = state.down.has(name)
+        ? "down"
+        : state.unreachable.has(name)
+          ? "unreachable"
+          : (recording?.phase(name) ?? "up");
       const balance = dollars(state.balances.get(name));
       if (node.group.dataset.phase !== phase) {
         node.group.dataset.phase = phase;
@@ -219,13 +225,18 @@ export class BankStage extends HTMLElement {
     }
     const parts = [...(recording?.parts ?? [])].map(([name, part]) => [name, part.balance]);
     const open = recording ? state.recorded(recording) : [];
+    const notes = state.processes.flatMap((name) => {
+      const said = this.said?.[name];
+      const absence = state.down.has(name) && this.restarting.includes(name) ? "restarting…" : state.absence(name);
+      const text = absence ?? (said !== undefined && `answered ${dollars(said)}`);
+      return text ? [{ name, text }] : [];
+    });
     const marked = JSON.stringify([
       recording?.id,
       open.map(({ from, to }) => [from, to]),
       parts,
       recording?.caught,
-      [...state.down],
-      this.said,
+      notes,
     ]);
     if (marked !== this.#marked) {
       this.#marked = marked;
@@ -235,8 +246,7 @@ export class BankStage extends HTMLElement {
       this.#marks.replaceChildren(
         ...(recording ? snapshotMarks(recording, open, layout, labels, lanes.length > 0) : []),
       );
-      for (const name of new Set([...state.down, ...Object.keys(this.said ?? {})])) {
-        const text = state.down.has(name) ? "killed" : `answered ${dollars(this.said?.[name])}`;
+      for (const { name, text } of notes) {
         const note = this.#marks.appendChild(s("text", { class: "note" }, text));
         const at = layout.center(name);
         const spot = { x: at.x, y: at.y + layout.noteOffset(at) - 4, side: { x: 1, y: 0 } };
@@ -256,7 +266,7 @@ export class BankStage extends HTMLElement {
     const overlap = [...state.recordings.values()].some((one) => one.running && one !== this.#recording);
     // Messages waiting for a dead branch are crowded together, so show only their sum.
     const amounts = this.#messages.filter(({ lane, flight }) =>
-      state.down.has(lane.to)
+      state.absence(lane.to)
         ? flight === lane.queue.find((one) => one.snapshot === null)
         : few && flight.snapshot === null,
     );
@@ -272,7 +282,7 @@ export class BankStage extends HTMLElement {
       group.setAttribute("class", snapshot === null ? "token" : "token diamond");
       const radius = this.#radius(flight);
       diamond.setAttribute("transform", `translate(${at.x.toFixed(1)} ${at.y.toFixed(1)}) scale(${radius / 10})`);
-      const sum = state.down.has(lane.to) && lane.count > 1 ? `${lane.count} · ${dollars(lane.sum)}` : dollars(amount);
+      const sum = state.absence(lane.to) && lane.count > 1 ? `${lane.count} · ${dollars(lane.sum)}` : dollars(amount);
       setText(text, snapshot === null ? (flight.isCopy ? `${sum} again` : sum) : overlap ? snapshot : "marker");
       const labeled = snapshot === null || overlap || layout.roomy;
       labels.beside(text, labeled ? [Layout.spot(layout.path(lane.from, lane.to), place)] : [], radius + 2);

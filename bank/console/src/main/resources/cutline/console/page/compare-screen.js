@@ -5,8 +5,8 @@ import { get } from "./api.js";
 import { h, setText } from "./dom.js";
 import { nothingYet } from "./snapshot-button.js";
 import { strip } from "./snapshot-strip.js";
-import { counted, dollars, miss } from "./format.js";
-import { verdict } from "./verdict.js";
+import { counted, dollars, listed } from "./format.js";
+import { details, naiveVerdict, verdict } from "./verdict.js";
 
 /**
  * @typedef {import("./app.js").App} App
@@ -16,7 +16,6 @@ import { verdict } from "./verdict.js";
 
 /** How many events before and after the snapshot are searched for its messages. */
 const MARGIN = 300;
-const LUCK = "right, by luck";
 
 class CompareScreen extends HTMLElement {
   #strip = strip("differences", "The naive sum's error at each snapshot", (id) => this.#app?.pin(id));
@@ -25,20 +24,19 @@ class CompareScreen extends HTMLElement {
   #right = panel("Naive sum");
   #replay = h("button", { type: "button" }, "Play it");
   #none = h("div");
-  #body = h("div");
+  #head = h("div", { class: "head" }, this.#strip, h("div", { class: "side" }, this.#summary, this.#replay));
+  #panels = h("div", { class: "panels" }, this.#left.section, this.#right.section);
   /** @type {App|null} */
   #app = null;
-  /** @type {Snapshot|null} */
+  /** @type {Snapshot|null} the snapshot in the panels */
   #current = null;
+  /** Identifies the snapshot that the panels show, or will show once its events have been fetched. */
+  #wanted = "";
   /** The start of the period shown, in microseconds since the log's start. */
   #begin = 0;
 
   constructor() {
     super();
-    this.#body.append(
-      h("div", { class: "head" }, this.#strip, h("div", { class: "side" }, this.#summary, this.#replay)),
-      h("div", { class: "panels" }, this.#left.section, this.#right.section),
-    );
     this.#replay.addEventListener("click", async () => {
       const { player } = /** @type {App} */ (this.#app);
       if (this.#current?.first) {
@@ -51,15 +49,14 @@ class CompareScreen extends HTMLElement {
   }
 
   connectedCallback() {
-    this.replaceChildren(this.#none, this.#body);
+    this.replaceChildren(this.#head, this.#none, this.#panels);
   }
 
   /** @param {App} app */
   show(app) {
     this.#app = app;
-    this.#current = null;
-    this.#none.hidden = true;
-    this.#body.hidden = true;
+    this.#head.hidden = true;
+    this.#explain(nothingYet(app));
   }
 
   frame() {
@@ -71,34 +68,48 @@ class CompareScreen extends HTMLElement {
 
   render() {
     const app = /** @type {App} */ (this.#app);
-    const snapshots = app.snapshots.filter((one) => one.naive !== null && one.total !== null && one.first !== null);
-    const current = snapshots.find((one) => one.id === app.snapshot?.id) ?? null;
-    this.#none.replaceChildren(
-      app.snapshot ? nothingYet(app, `Snapshot ${app.snapshot.id} has no sums to compare.`) : nothingYet(app),
-    );
-    this.#none.hidden = current !== null;
-    this.#body.hidden = current === null;
+    const { snapshots, snapshot: current } = app;
+    this.#head.hidden = !current;
     if (!current) {
+      this.#explain(nothingYet(app));
       return;
     }
     const off = (/** @type {Snapshot} */ one) => one.naive?.difference ?? 0;
-    const differences = snapshots.map(off);
+    const differences = snapshots.filter(hasSums).map(off);
     const most = Math.max(1, ...differences.map(Math.abs));
+    const wrong = differences.filter((one) => one !== 0).length;
+    this.#summary.hidden = differences.length === 0;
+    setText(
+      this.#summary,
+      `Of ${counted(differences.length, "naive sum")}, ${wrong === 0 ? "none was wrong." : `${wrong} ${wrong === 1 ? "was" : "were"} wrong, by up to ${dollars(most)}.`}`,
+    );
     this.#strip.show(snapshots, current, (one) => {
       const bar = h("i", { class: off(one) < 0 ? "less" : "more", "aria-hidden": true });
       bar.style.height = `${Math.max(2, (36 * Math.abs(off(one))) / most)}px`;
-      return { tone: "", words: difference(off(one)), picture: [h("div", { class: "axis" }, bar)] };
+      return hasSums(one)
+        ? { tone: "", words: judgeNaive(one).words, picture: [h("div", { class: "axis" }, bar)] }
+        : { tone: "", words: "no sums to compare", picture: [h("div", { class: "axis none" })] };
     });
-    const wrong = differences.filter((one) => one !== 0).length;
-    setText(
-      this.#summary,
-      `Of ${counted(snapshots.length, "naive sum")}, ${wrong === 0 ? "none was wrong." : `${wrong} ${wrong === 1 ? "was" : "were"} wrong, by up to ${dollars(most)}.`}`,
-    );
-    if (current.id !== this.#current?.id || current.consistent !== this.#current?.consistent) {
-      this.#current = current;
-      this.#describe(current);
+    const wanted = `${current.id} ${current.consistent}`;
+    if (!hasSums(current)) {
+      this.#explain(
+        h("p", { class: "empty" }, `Snapshot ${current.id} has no sums to compare: ${whyNoSums(current)}.`),
+      );
+    } else if (wanted !== this.#wanted) {
+      if (!this.#current) {
+        this.#explain(h("p", { class: "empty" }, "Loading…"));
+      }
+      this.#wanted = wanted;
       this.#draw(current);
     }
+  }
+
+  /** Shows a text instead of the panels. @param {Element} text */
+  #explain(text) {
+    this.#wanted = "";
+    this.#current = null;
+    this.#none.replaceChildren(text);
+    this.#panels.hidden = this.#replay.disabled = true;
   }
 
   /** @param {Snapshot} snapshot */
@@ -116,8 +127,9 @@ class CompareScreen extends HTMLElement {
     );
   }
 
-  /** @param {Snapshot} snapshot */
+  /** Fetches a snapshot's events, and then replaces its sums and its pictures together. @param {Snapshot} snapshot */
   async #draw(snapshot) {
+    const wanted = this.#wanted;
     const player = /** @type {App} */ (this.#app).player;
     const after = Math.max(player.first, Number(snapshot.first) - MARGIN) - 1;
     const until = Number(snapshot.last) + MARGIN;
@@ -135,9 +147,13 @@ class CompareScreen extends HTMLElement {
     } catch {
       // If the events can't be fetched, draw the picture without messages.
     }
-    if (snapshot !== this.#current) {
+    if (wanted !== this.#wanted || player !== this.#app?.player) {
       return;
     }
+    this.#current = snapshot;
+    this.#none.replaceChildren();
+    this.#panels.hidden = this.#replay.disabled = false;
+    this.#describe(snapshot);
     const asked = snapshot.naive?.asked ?? [];
     const times = [
       ...snapshot.members.flatMap((one) => [one.recorded, one.complete]),
@@ -167,6 +183,7 @@ class CompareScreen extends HTMLElement {
       ...stretch,
       readings: asked.map((one) => ({ ...one, before: (event) => event.seq <= one.seq })),
     });
+    this.frame();
   }
 
   /** Shows what each side has counted up to a time. @param {Snapshot} snapshot @param {number} at */
@@ -185,7 +202,7 @@ class CompareScreen extends HTMLElement {
     const asked = snapshot.naive?.asked ?? [];
     const read = asked.filter((one) => one.at <= at);
     setText(this.#right.sum, dollars(read.reduce((sum, one) => sum + one.balance, 0)));
-    judge(this.#right, read.length === asked.length ? naiveVerdict(snapshot.naive?.difference ?? null) : null);
+    judge(this.#right, read.length === asked.length ? judgeNaive(snapshot) : null);
   }
 }
 
@@ -202,14 +219,31 @@ function judge(panel, found) {
   panel.story.classList.toggle("ahead", !found);
 }
 
-/** @param {number|null} off null if the bank's total is unknown */
-function naiveVerdict(off) {
-  return { sign: off ? "✗" : "✓", tone: off === null ? "" : off ? "bad" : "good", words: difference(Number(off)) };
+/** @param {Snapshot} snapshot */
+function judgeNaive({ naive }) {
+  return !naive || naive.difference === null
+    ? { sign: "", tone: "", words: "the bank's total is unknown" }
+    : naiveVerdict(naive.difference, naive.still);
 }
 
-/** @param {number} off */
-function difference(off) {
-  return off === 0 ? LUCK : miss(off);
+/** @param {Snapshot} snapshot */
+function hasSums({ naive, total }) {
+  return naive !== null && total !== null;
+}
+
+/** @param {Snapshot} snapshot */
+function whyNoSums(snapshot) {
+  const { status, silent, lacksEvents } = snapshot;
+  if (lacksEvents) {
+    return "the log lacks some of its events";
+  }
+  if (status !== "COMPLETE") {
+    const more = details(snapshot);
+    return `it is ${verdict(snapshot).words}${more && ` (${more})`}`;
+  }
+  return silent.length > 0
+    ? `it waited for ${listed(silent)}, which wouldn't have answered a naive sum`
+    : "the log doesn't show every balance at that time";
 }
 
 /** @typedef {ReturnType<typeof panel>} Panel */

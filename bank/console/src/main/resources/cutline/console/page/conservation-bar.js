@@ -2,7 +2,7 @@
 
 import { h, setText } from "./dom.js";
 import { dollars, listed, miss } from "./format.js";
-import { verdict, whyNoTotal } from "./verdict.js";
+import { naiveVerdict, verdict, whyNoTotal } from "./verdict.js";
 
 /** @typedef {{box: HTMLElement, name: HTMLElement, sum: HTMLElement, verdict: HTMLElement}} Figure */
 
@@ -39,22 +39,22 @@ export class ConservationBar extends HTMLElement {
   }
 
   /** @param {import("./app.js").App} app */
-  show({ player, recording: chosen, result, naive, requests: { awaited, failure }, isUnanswered }) {
+  show({ player, recording: chosen, result, naive, wasPaused, requests: { awaited, failure }, isUnanswered }) {
     const state = /** @type {import("./cut-state.js").CutState} */ (player.state);
     const { total, expected, uncertain, balanceTotal: held, inFlightTotal: moving } = state;
     setText(this.#balances.sum, dollars(held));
     setText(this.#flight.sum, dollars(moving));
-    judge(
-      this.#total,
-      total,
-      expected,
-      total === null ? "unknown" : total === expected ? "" : uncertain ? "not certain" : null,
-    );
+    const off = total === null || expected === null ? 0 : total - expected;
+    if (off !== 0 && !uncertain) {
+      judge(this.#total, total, `✗ ${miss(off)}`, "bad");
+    } else {
+      judge(this.#total, total, total === null ? "unknown" : uncertain && total !== expected ? "not certain" : "");
+    }
     this.#total.verdict.title = uncertain ?? "";
     const all = Math.max(expected ?? 0, (held ?? 0) + moving, 1);
     this.#held.style.flexGrow = String((held ?? 0) / all);
     this.#moving.style.flexGrow = String(moving / all);
-    this.#missing.style.flexGrow = String(Math.max(0, (expected ?? 0) - (total ?? Infinity)) / all);
+    this.#missing.style.flexGrow = String(uncertain ? 0 : Math.max(0, -off) / all);
     const recording = state.newest?.running ? state.newest : chosen;
     this.#snapshot.box.hidden = !recording && !isUnanswered;
     setText(this.#snapshot.name, isUnanswered ? "snapshot" : `snapshot ${recording?.id}`);
@@ -62,25 +62,26 @@ export class ConservationBar extends HTMLElement {
       judge(
         this.#snapshot,
         null,
-        null,
         failure && awaited.length === 0 ? whyNoTotal(failure) : `waiting for ${listed(awaited)}`,
       );
     } else if (result && !recording?.running) {
       const { sign, tone, words } = verdict(result);
-      judge(this.#snapshot, result.total, null, tone ? `${sign} ${words}` : words, tone);
+      judge(this.#snapshot, result.total, tone ? `${sign} ${words}` : words, tone);
     } else {
-      judge(this.#snapshot, null, null, recording?.running || player.following ? "under way" : "");
+      judge(this.#snapshot, null, recording?.running || player.following ? "under way" : "");
     }
     this.#naive.box.hidden = !naive;
     if (naive) {
       const absent = state.processes.filter((name) => naive[name] === undefined).join(", ");
-      judge(
-        this.#naive,
-        Object.values(naive).reduce((sum, one) => sum + one, 0),
-        // A dropped transfer changes the total, and the sum is only right if it matches what the bank has now.
-        player.lost.length > 0 ? total : expected,
-        absent ? `without ${absent}` : null,
-      );
+      const sum = Object.values(naive).reduce((all, one) => all + one, 0);
+      // A dropped transfer changes the total, and the sum is only right if it matches what the bank has now.
+      const right = player.lost.length > 0 ? total : expected;
+      if (absent || right === null) {
+        judge(this.#naive, sum, absent && `without ${absent}`);
+      } else {
+        const { sign, tone, words } = naiveVerdict(sum - right, wasPaused);
+        judge(this.#naive, sum, sum === right ? words : `${sign} ${words}`, tone);
+      }
     }
   }
 }
@@ -100,13 +101,11 @@ function figure(name, id) {
   };
 }
 
-/** @param {Figure} figure @param {number|null} sum @param {number|null} expected @param {string|null} instead what to say instead of a verdict @param {string} [tone] */
-function judge(figure, sum, expected, instead, tone = "") {
-  const off = Number(sum) - Number(expected);
-  const said = expected === null ? (instead ?? "") : instead;
+/** @param {Figure} figure @param {number|null} sum @param {string} words @param {string} [tone] */
+function judge(figure, sum, words, tone = "") {
   setText(figure.sum, sum === null ? "–" : dollars(sum));
-  setText(figure.verdict, said ?? (off === 0 ? "right, by luck" : `✗ ${miss(off)}`));
-  figure.verdict.className = `verdict ${said !== null ? tone : off === 0 ? "good" : "bad"}`;
+  setText(figure.verdict, words);
+  figure.verdict.className = `verdict ${tone}`;
 }
 
 customElements.define("conservation-bar", ConservationBar);

@@ -70,6 +70,7 @@ export class CutState {
     }
     this.lanes.forEach(({ queue }) => queue.sort((a, b) => a.seq - b.seq));
     this.down = new Set(json.processes.filter((name) => json.states[name] === "down"));
+    this.unreachable = new Set(json.processes.filter((name) => json.states[name] === "unreachable"));
     /** @type {Map<string, Recording>} the running snapshots and some that have ended, by id, newest last */
     this.recordings = new Map();
     for (const { snapshot, process, recordedAt: seq, balance, open, closed, complete, ended } of json.recordings) {
@@ -102,6 +103,11 @@ export class CutState {
   get total() {
     const balances = this.balanceTotal;
     return balances === null || !this.known ? null : balances + this.inFlightTotal;
+  }
+
+  /** Says why a process is absent; undefined if it isn't. @param {string} process */
+  absence(process) {
+    return this.down.has(process) ? "killed" : this.unreachable.has(process) ? "not answering" : undefined;
   }
 
   /** @param {string} from @param {string} to */
@@ -158,9 +164,9 @@ export class CutState {
     const { seq, at, process, type, from = "", to = "", message = "" } = event;
     this.seq = seq;
     this.at = at;
-    if (type !== "record" && event.balance !== undefined) {
-      this.balances.set(process, event.balance);
-    }
+    const before = this.balances.get(process) ?? null;
+    const change = (type === "send" ? -1 : 1) * (event.amount ?? 0);
+    this.balances.set(process, event.balance ?? (before === null ? null : before + change));
     for (const recording of this.#concerned(event).filter(({ aborted }) => !aborted)) {
       recording.step = step(event, recording, this) ?? recording.step;
       if (type === "record") {
@@ -184,10 +190,22 @@ export class CutState {
       case "restart":
         this.down.delete(process);
         break;
+      case "unreachable":
+        this.unreachable.add(process);
+        break;
+      case "reachable":
+        this.unreachable.delete(process);
+        break;
       case "restore":
         // Only the server knows which money is in flight after a restore, so the state must be fetched again.
         this.known = false;
         this.restoredAt = seq;
+    }
+    if (event.correction) {
+      this.uncertain = event.correction.uncertain;
+      for (const id of event.correction.arrived) {
+        this.#remove(to ? this.#lane(process, to) : this.#lane(from, process), id);
+      }
     }
   }
 
@@ -231,20 +249,27 @@ export class CutState {
 
   /** Takes a received message out of its lane. If the log receives it again, a copy follows. @param {Lane} lane @param {TraceEvent} event */
   #take(lane, { message, at }) {
-    const index = lane.queue.findIndex(({ id }) => id === message);
-    for (const flight of index < 0 ? [] : lane.queue.splice(index, 1)) {
-      if (flight.snapshot !== null) {
-        lane.markers = lane.markers.filter((one) => one !== flight);
-      } else if (!flight.isCopy) {
-        lane.count--;
-        lane.sum -= flight.amount;
-      }
+    const flight = this.#remove(lane, message);
+    if (flight) {
       const receipts = this.#receipts?.get(flight.key) ?? [];
       receipts.shift();
       if (receipts.length > 0) {
         lane.queue.unshift({ ...flight, sentAt: at, place: 0, isCopy: true });
       }
     }
+  }
+
+  /** Removes a message from its lane, and returns it. @param {Lane} lane @param {string|undefined} message */
+  #remove(lane, message) {
+    const index = lane.queue.findIndex(({ id }) => id === message);
+    const [flight] = index < 0 ? [] : lane.queue.splice(index, 1);
+    if (flight && flight.snapshot !== null) {
+      lane.markers = lane.markers.filter((one) => one !== flight);
+    } else if (flight && !flight.isCopy) {
+      lane.count--;
+      lane.sum -= flight.amount;
+    }
+    return flight;
   }
 
   /** Keeps a recording, and forgets old ones. @param {Recording} recording */

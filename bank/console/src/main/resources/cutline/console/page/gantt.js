@@ -58,6 +58,7 @@ class SnapshotGantt extends HTMLElement {
     set(this.#svg, { width, height, viewBox: `0 0 ${width} ${height}` });
     this.#svg.replaceChildren(s("title", {}, `Timing of snapshot ${snapshot.id}, slowest branch first`));
     if (times.length === 0) {
+      describe(this.#legend, this.#svg);
       return;
     }
     for (const tick of ticks(span)) {

@@ -52,8 +52,8 @@ let changed = true;
 let fetchedAt = -Infinity;
 /** Whether the open log's snapshots are known. */
 let fetched = false;
-/** @type {string|null|undefined} the id of the newest snapshot that the view has reached */
-let reached;
+/** Identifies the newest snapshot and the latest restore that the view has reached. */
+let reached = "";
 /** Identifies the snapshots that the screen was last rendered for. */
 let rendered = "";
 
@@ -99,7 +99,7 @@ async function command(command) {
   if (command === "snapshot" || command === "naive") {
     app.command(command);
   } else if (command === "pause") {
-    app.command(app.player.json?.paused ? "resume" : "pause");
+    app.command(app.requests.paused ? "resume" : "pause");
   } else if (!app.may(command)) {
     app.command(command);
   } else {
@@ -107,8 +107,9 @@ async function command(command) {
     const { state } = app.player;
     const down = command === "restart";
     const names = state.processes.filter((name) => state.down.has(name) === down);
-    const chosen =
-      app.chosen !== null && names.includes(app.chosen) ? app.chosen : names.length === 1 ? names[0] : undefined;
+    // The only running branch isn't killed without asking, because the user may have meant another.
+    const only = down && names.length === 1 ? names[0] : undefined;
+    const chosen = app.chosen !== null && names.includes(app.chosen) ? app.chosen : only;
     if (names.length === 0) {
       app.notify(down ? "All branches are running." : "No branch is running.");
     } else if (chosen !== undefined) {
@@ -257,14 +258,42 @@ const waiting = /** @type {HTMLElement} */ (document.querySelector(".waiting"));
 const cancel = /** @type {HTMLElement} */ (waiting.lastElementChild);
 cancel.onclick = () => app.command("cancel");
 
-/** Says what a snapshot is waiting for. This is about the bank as it is now, even if the screen shows its past. */
+// A command may change what is under the pointer, so the second click of a double-click would act on something that
+// the user hasn't seen.
+document.addEventListener(
+  "click",
+  (event) => {
+    const button = /** @type {Element} */ (event.target).closest("[data-command], dialog button");
+    if (button && (event.detail > 1 || button.ariaDisabled === "true")) {
+      event.stopPropagation();
+      event.preventDefault();
+    }
+  },
+  { capture: true },
+);
+
+/** Marks the buttons whose commands are pending. A button that is really disabled would lose the keyboard's focus. */
+function showPending() {
+  for (const button of document.querySelectorAll("[data-command]")) {
+    button.ariaDisabled = String(app.pending(String(button.getAttribute("data-command"))).length > 0);
+  }
+}
+
+/** Says what the bank is waiting for. This is about the bank as it is now, even if the screen shows its past. */
 function showWait() {
+  const { player, restarting, requests } = app;
   const { id, waitingFor = [] } = app.snapshots.at(-1) ?? {};
-  const asked = app.requests.awaited;
-  const [name, awaited] = asked.length > 0 ? ["The snapshot", asked] : [`Snapshot ${id}`, waitingFor];
-  waiting.hidden = app.player.mode !== "live" || awaited.length === 0;
-  cancel.hidden = !app.may("cancel");
-  setText(/** @type {HTMLElement} */ (waiting.firstElementChild), `${name} is waiting for ${listed(awaited)}.`);
+  const [name, awaited] =
+    requests.awaited.length > 0 ? ["The snapshot", requests.awaited] : [`Snapshot ${id}`, waitingFor];
+  const sentences = [
+    awaited.length > 0 && `${name} is waiting for ${listed(awaited)}.`,
+    restarting.length > 0 && `Restarting ${listed(restarting)}…`,
+    // The log doesn't say when the pause started, so it may not apply to the past.
+    requests.paused && (player.following || player.atEnd) && "Transfers are paused.",
+  ].filter(Boolean);
+  waiting.hidden = player.mode !== "live" || sentences.length === 0;
+  cancel.hidden = !app.may("cancel") || awaited.length === 0;
+  setText(/** @type {HTMLElement} */ (waiting.firstElementChild), sentences.join(" "));
 }
 
 let before = performance.now();
@@ -276,11 +305,13 @@ function frame(now) {
   if (changed && app.player.state) {
     changed = false;
     app.endDecided();
-    if (reached !== app.player.state.newest?.id) {
-      reached = app.player.state.newest?.id;
-      fetched &&= app.snapshots.some(({ id }) => id === reached);
+    const { newest, restoredAt } = app.player.state;
+    if (reached !== `${newest?.id} ${restoredAt}`) {
+      reached = `${newest?.id} ${restoredAt}`;
+      fetched &&= app.snapshots.some(({ id }) => id === newest?.id);
+      app.unpinAfterRestore();
       if (app.player.mode === "live") {
-        app.naive = null; // It would look like part of the new snapshot.
+        app.naive = null; // It would look like part of the new snapshot, or like a sum of the restored bank.
       }
     }
     if (rendered !== `${app.snapshot?.id} ${app.newest?.id}`) {
@@ -292,6 +323,7 @@ function frame(now) {
     timeline.update();
     choice.update();
     screen()?.update?.();
+    showPending();
   }
   if (now - fetchedAt > FETCH_INTERVAL && (!fetched || app.player.mode === "live")) {
     fetchedAt = Infinity;

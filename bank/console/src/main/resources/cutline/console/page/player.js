@@ -28,8 +28,6 @@ const MAX_PLAY = 2_400;
 const INVISIBLE = ["connect", "disconnect"];
 /** Events after which only the server knows what is in flight. */
 const OPAQUE = ["restore", "gap"];
-/** How often the state is fetched again while the total is uncertain and seems wrong, in milliseconds. */
-const RECHECK_INTERVAL = 2_000;
 /** How long a live bank's server may be silent, in milliseconds. It answers every second, even if nothing happens. */
 const SILENCE_TIMEOUT = 4_000;
 
@@ -72,7 +70,6 @@ export class Player extends EventTarget {
   /** @type {EventStream|null} */
   #stream = null;
   #closed = false;
-  #followedAt = 0;
   /** @type {number|undefined} the timer that reports a silent server */
   #silence;
 
@@ -214,7 +211,6 @@ export class Player extends EventTarget {
     if (this.mode !== "live") {
       return this.seek(this.last);
     }
-    this.#followedAt = performance.now();
     this.following = this.#speed >= 1;
     this.playing = true;
     this.#until = null;
@@ -507,7 +503,7 @@ export class Player extends EventTarget {
         this.#apply(this.#next);
       }
       this.#events.trim(2 * AFTER);
-      if (this.seq < batch.seq || events.some(isOpaque) || !this.state.known || this.#mustRecheck(this.state)) {
+      if (this.seq < batch.seq || events.some(isOpaque) || !this.state.known) {
         this.follow();
       }
     } else if (this.slow) {
@@ -526,15 +522,6 @@ export class Player extends EventTarget {
       this.#awaited = undefined;
       this.#show(awaited.seq);
     }
-  }
-
-  /** Whether to fetch the total again, because later events may have told the server the right total. @param {CutState} state */
-  #mustRecheck(state) {
-    return (
-      state.uncertain !== null &&
-      state.total !== state.expected &&
-      performance.now() - this.#followedAt > RECHECK_INTERVAL
-    );
   }
 
   /** @param {string} name @param {any} [detail] */

@@ -33,8 +33,7 @@ import { describe } from "./legend.js";
 
 /** Length of a lane's dotted ends, in pixels. A message starts or ends there if that is outside the period shown. */
 const BEYOND = 36;
-const NAMES = 50;
-const LEFT = NAMES + BEYOND;
+const MIN_NAMES_WIDTH = 50;
 const RIGHT = BEYOND;
 const TOP = 4;
 /** How far right of the cursor the veil starts, in pixels, as in style.css. */
@@ -48,6 +47,8 @@ export class RunStrip extends HTMLElement {
   #cursor = s("line", { class: "cursor" });
   /** The cursor's time, which a redrawn picture keeps. */
   #at = -Infinity;
+  /** Where the lanes' solid parts start, in pixels. It depends on the longest name. */
+  #left = 0;
   #legend = h("ul", { class: "legend" });
   /** @type {Stretch|null} */
   #stretch = null;
@@ -69,7 +70,7 @@ export class RunStrip extends HTMLElement {
     this.addEventListener("click", (event) => {
       if (this.#stretch) {
         const { begin, end } = this.#stretch;
-        const part = (within(this, event).x - LEFT) / (this.clientWidth - LEFT - RIGHT);
+        const part = (within(this, event).x - this.#left) / (this.clientWidth - this.#left - RIGHT);
         const at = begin + Math.min(1, Math.max(0, part)) * (end - begin);
         const seq = this.#stretch.events.findLast((one) => one.at <= at)?.seq;
         if (seq !== undefined) {
@@ -125,7 +126,7 @@ export class RunStrip extends HTMLElement {
   /** @param {number} at */
   #x(at) {
     const { begin, end } = /** @type {Stretch} */ (this.#stretch);
-    return LEFT + ((at - begin) / (end - begin || 1)) * (this.clientWidth - LEFT - RIGHT);
+    return this.#left + ((at - begin) / (end - begin || 1)) * (this.clientWidth - this.#left - RIGHT);
   }
 
   #draw() {
@@ -139,11 +140,16 @@ export class RunStrip extends HTMLElement {
     const y = (/** @type {string} */ name) => TOP + lane / 2 + stretch.processes.indexOf(name) * lane;
     set(this.#svg, { width, height, viewBox: `0 0 ${width} ${height}` });
     this.#svg.replaceChildren(s("title", {}, "When each branch's balance was read"), this.#arrowhead);
+    const names = stretch.processes.map((name) =>
+      this.#svg.appendChild(s("text", { class: "name", y: y(name) + 4, "text-anchor": "end" }, short(name, 12))),
+    );
+    const start = Math.max(MIN_NAMES_WIDTH, ...names.map((name) => name.getComputedTextLength() + 10));
+    names.forEach((name) => set(name, { x: start - 8 }));
+    this.#left = start + BEYOND;
     for (const name of stretch.processes) {
       this.#svg.append(
-        s("line", { class: "beyond", x1: NAMES, x2: width, y1: y(name), y2: y(name) }),
-        s("line", { class: "lane", x1: LEFT, x2: width - RIGHT, y1: y(name), y2: y(name) }),
-        s("text", { class: "name", x: NAMES - 8, y: y(name) + 4, "text-anchor": "end" }, short(name, 6)),
+        s("line", { class: "beyond", x1: start, x2: width, y1: y(name), y2: y(name) }),
+        s("line", { class: "lane", x1: this.#left, x2: width - RIGHT, y1: y(name), y2: y(name) }),
       );
     }
     /** @type {{tag: SVGTextElement, ends: import("./labels.js").Line}[]} */
@@ -155,7 +161,7 @@ export class RunStrip extends HTMLElement {
       }
       const [early, late] = [sentAt < stretch.begin, kind !== "dropped" && receivedAt > stretch.end];
       const ends = {
-        x1: early ? NAMES + 8 : this.#x(sentAt),
+        x1: early ? start + 8 : this.#x(sentAt),
         y1: y(from),
         x2: late ? width - 8 : this.#x(receivedAt),
         y2: y(to),
@@ -195,7 +201,7 @@ export class RunStrip extends HTMLElement {
         points: points.map((one) => `${this.#x(one.at).toFixed(1)},${y(one.process)}`).join(" "),
       }),
     );
-    const labels = new Labels(this.#svg.querySelectorAll(".beyond, .message, .cut"), NAMES / 2, width);
+    const labels = new Labels(this.#svg.querySelectorAll(".beyond, .message, .cut"), start / 2, width);
     for (const one of points) {
       const balance = s("text", { class: "state" }, dollars(one.balance));
       // A veil covers what is right of the newest reading.

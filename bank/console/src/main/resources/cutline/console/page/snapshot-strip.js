@@ -17,6 +17,13 @@ class SnapshotStrip extends HTMLElement {
   /** @type {Snapshot|null} */
   #current = null;
 
+  /** Whether the next selected snapshot must be scrolled into view, wherever the user has scrolled. */
+  #mustReveal = true;
+
+  connectedCallback() {
+    this.#mustReveal = true;
+  }
+
   constructor() {
     super();
     this.addEventListener("click", (event) => {
@@ -38,15 +45,35 @@ class SnapshotStrip extends HTMLElement {
 
   /** @param {number} index */
   #pick(index) {
+    this.#mustReveal = true;
     this.dispatchEvent(new CustomEvent("pick", { detail: this.#snapshots[index]?.id ?? null }));
   }
 
+  /** How far a snapshot is from the row's visible left end; undefined if it is out of sight. @param {Snapshot|null} snapshot */
+  #offset(snapshot) {
+    const option = this.#option(snapshot);
+    const offset = Number(option?.offsetLeft) - this.scrollLeft;
+    return option && offset > -option.offsetWidth && offset < this.clientWidth ? offset : undefined;
+  }
+
+  /** @param {Snapshot|null|undefined} snapshot */
+  #option(snapshot) {
+    const index = this.#snapshots.findIndex(({ id }) => id === snapshot?.id);
+    return /** @type {HTMLElement|undefined} */ (this.children[index]);
+  }
+
   /**
+   * Replaces the snapshots. The visible ones stay where they are, even if older ones have been dropped. The row
+   * follows a new selection only if the user hasn't scrolled away from the previous one.
+   *
    * @param {Snapshot[]} snapshots
    * @param {Snapshot|null} current
    * @param {(snapshot: Snapshot) => Face} face
    */
   show(snapshots, current, face) {
+    const follows = current?.id !== this.#current?.id && this.#offset(this.#current) !== undefined;
+    const anchor = this.#snapshots.findLast((one) => this.#offset(one) !== undefined);
+    const offset = this.#offset(anchor ?? null);
     this.#snapshots = snapshots;
     this.#current = current;
     this.replaceChildren(
@@ -61,7 +88,13 @@ class SnapshotStrip extends HTMLElement {
         );
       }),
     );
-    this.querySelector("[aria-selected=true]")?.scrollIntoView({ block: "nearest", inline: "nearest" });
+    this.scrollLeft = (this.#option(anchor)?.offsetLeft ?? 0) - (offset ?? 0);
+    const selected = this.#option(current);
+    if (selected && (this.#mustReveal || follows)) {
+      const { offsetLeft, offsetWidth } = selected;
+      this.scrollLeft = Math.min(offsetLeft, Math.max(this.scrollLeft, offsetLeft + offsetWidth - this.clientWidth));
+      this.#mustReveal = false;
+    }
   }
 }
 

@@ -27,7 +27,7 @@ class SnapshotsScreen extends HTMLElement {
   #follow = h("button", { type: "button", "aria-pressed": "true" }, "Follow the newest");
   #title = h("h2");
   #outcome = h("p", { class: "verdict" });
-  #restore = h("button", { type: "button" }, "Restore this snapshot");
+  #restore = h("button", { type: "button", "data-command": "restore" }, "Restore this snapshot");
   #gantt = gantt();
   #balances = h("tbody");
   #channels = h("tbody");
@@ -67,15 +67,16 @@ class SnapshotsScreen extends HTMLElement {
   /** @param {App} app */
   show(app) {
     this.#app = app;
-    this.#none.replaceChildren(nothingYet(app));
     this.#none.hidden = true;
     this.#detail.hidden = true;
   }
 
   render() {
-    const { snapshots, pinned, newest } = /** @type {App} */ (this.#app);
+    const app = /** @type {App} */ (this.#app);
+    const { snapshots, pinned, newest } = app;
     const current = newest ?? snapshots[0];
     this.#follow.setAttribute("aria-pressed", String(pinned === null));
+    this.#none.replaceChildren(nothingYet(app));
     this.#none.hidden = current !== undefined;
     this.#detail.hidden = current === undefined;
     this.#follow.hidden = current === undefined;

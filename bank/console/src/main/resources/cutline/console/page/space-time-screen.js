@@ -104,6 +104,9 @@ class SpaceTimeScreen extends HTMLElement {
       app.snapshots.map((one) => String(one.id)),
       snapshot,
     );
+    if (!app.hasSnapshots) {
+      return;
+    }
     const name = `${player.log} ${snapshot?.id} ${snapshot?.status} ${snapshot?.last}`;
     const isNew = name !== this.#shown;
     if (snapshot && !isNew) {

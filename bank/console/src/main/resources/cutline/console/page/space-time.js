@@ -22,6 +22,8 @@ import { words } from "./words.js";
 const LEFT = 46;
 const RIGHT = 46;
 const TOP = 46;
+/** The room below the lanes, for the legend. */
+const BOTTOM = 64;
 /** How long events take to slide to new positions, in milliseconds. */
 const SLIDE_DURATION = 900;
 /** Length of a lane's dotted ends, in pixels. A message starts or ends there if the event isn't shown. */
@@ -70,7 +72,8 @@ export class SpaceTime extends HTMLElement {
   #sizes = new ResizeObserver(() => {
     const { cursor } = this.dataset;
     delete this.dataset.cursor;
-    if (this.#diagram && !this.#diagram.straight && this.#scroller.scrollHeight > this.#scroller.clientHeight) {
+    const spare = this.#scroller.clientHeight - Number(this.#svg.getAttribute("height"));
+    if (this.#diagram && !this.#diagram.straight && (spare < 0 || spare > BOTTOM)) {
       const processes = [...this.#lanes.keys()];
       this.#lay(processes);
       this.#build(this.#diagram, processes);
@@ -187,7 +190,7 @@ export class SpaceTime extends HTMLElement {
     }
     const atEnd = seq >= (this.#diagram?.to ?? 0);
     for (const { message, line, tag } of this.#messages) {
-      const arrived = (message.caused ?? message.received ?? Infinity) <= seq;
+      const arrived = (message.caused ?? message.received ?? message.voided ?? Infinity) <= seq;
       line.classList.toggle("ahead", (message.sent ?? 0) > seq);
       line.classList.toggle("underway", !arrived);
       // Until the cut is complete, nobody can say whether a message crosses the cut.
@@ -197,7 +200,8 @@ export class SpaceTime extends HTMLElement {
     describe(this.#legend, this.#svg);
     this.#playhead.toggleAttribute("hidden", atEnd);
     set(this.#playhead, { x1: at + 8, x2: at + 8 });
-    if (!atEnd && moved) {
+    // A lesson's text is about its latest events, so they are always in view.
+    if ((!atEnd && moved) || this.classList.contains("veil")) {
       const box = this.#scroller;
       if (at > box.scrollLeft + box.clientWidth - 60 || at < box.scrollLeft) {
         box.scrollLeft = at - box.clientWidth / 2;
@@ -218,11 +222,12 @@ export class SpaceTime extends HTMLElement {
 
   /** @param {string[]} processes */
   #lay(processes) {
-    this.style.setProperty("--least-height", `${TOP + 64 + MIN_LANE_HEIGHT * processes.length}px`);
-    const room = Math.max(this.clientHeight - TOP - 64, 100);
+    this.style.setProperty("--least-height", `${TOP + BOTTOM + MIN_LANE_HEIGHT * processes.length}px`);
+    const room = Math.max(this.clientHeight - TOP - BOTTOM, 100);
     this.#laneHeight = Math.min(140, Math.max(MIN_LANE_HEIGHT, room / Math.max(processes.length, 1)));
     const middle = TOP + this.#laneHeight / 2;
     this.#lanes = new Map(processes.map((name, index) => [name, middle + index * this.#laneHeight]));
+    this.#names.style.width = `${Math.max(...processes.map((name) => short(name, 12).length)) + 3}ch`;
     this.#names.replaceChildren(
       ...processes.map((name) => {
         const label = h("span", { title: name }, short(name, 12));
@@ -289,7 +294,11 @@ export class SpaceTime extends HTMLElement {
       const mark = shape(event, isInCut);
       mark.dataset.seq = String(seq);
       mark.append(s("title", {}, `${seq}: ${words(event)}`));
-      const tag = event.type === "record" && isInCut ? s("text", { class: "state" }, dollars(event.balance)) : null;
+      const text =
+        event.type === "restore"
+          ? restored(event, diagram)
+          : event.type === "record" && isInCut && dollars(event.balance);
+      const tag = text ? s("text", { class: "state" }, text) : null;
       this.#marks.set(seq, { mark, tag, process });
       this.#svg.append(mark, ...(tag ? [tag] : []));
     }
@@ -328,9 +337,11 @@ export class SpaceTime extends HTMLElement {
           ? "forward"
           : missed
             ? "lost"
-            : future
-              ? "future"
-              : "before";
+            : message.voided !== null
+              ? "voided"
+              : future
+                ? "future"
+                : "before";
     const line = s("line", {
       class: `message ${kind}${guilty ? " guilty" : ""}`,
       "marker-end": `url(#${this.#arrowhead.id})`,
@@ -344,7 +355,9 @@ export class SpaceTime extends HTMLElement {
         ? ", caught in flight"
         : missed
           ? ", in flight at the cut, but not caught"
-          : "";
+          : message.voided !== null
+            ? ", voided by a restore"
+            : "";
     hit.append(s("title", {}, `${message.from} → ${message.to}: ${about}${crossing}`));
     const tag = guilty
       ? s("text", { class: "tag wrong" }, `⚠ ${dollars(message.amount)} (${message.message})`)
@@ -407,7 +420,7 @@ export class SpaceTime extends HTMLElement {
       const ends = this.#ends(message);
       set(line, ends);
       set(hit, ends);
-      line.classList.toggle("open", message.received === null);
+      line.classList.toggle("open", message.received === null && message.voided === null);
       line.classList.toggle("outside", ends.x1 < BEYOND || ends.x2 > width - BEYOND);
     }
     const names = [...this.#lanes.keys()];
@@ -450,17 +463,39 @@ export class SpaceTime extends HTMLElement {
     if (x2 !== undefined) {
       return { x1, y1, x2, y2 };
     }
+    // A restore has voided the message, or a gap may hide its receipt. It must not cross later cuts as if in flight.
+    const end =
+      message.voided ??
+      this.#diagram?.events.find(
+        ({ type, seq, process, from }) =>
+          type === "gap" &&
+          !from &&
+          process === message.to &&
+          seq > Number(message.sent) &&
+          message.recorded.length === 0,
+      )?.seq;
+    if (end !== undefined) {
+      const x = this.#x.get(end) ?? 0;
+      const reaches = this.#marks.get(end)?.process === message.to && x > x1;
+      return { x1, y1, x2: Math.max(x, x1 + 6), y2: reaches ? y2 : y1 + (y2 - y1) / 4 };
+    }
     if (this.continues) {
       return { x1, y1, x2: this.#width - BEYOND / 2, y2 };
     }
-    // A message that hasn't arrived ends after the cut, so that it crosses the cut if it was in flight there. That
-    // doesn't hold if a restore has undone the message, or a gap may hide its receipt.
-    const isUnknown = this.#diagram?.events.some(
-      ({ type, seq }) => ["restore", "gap"].includes(type) && seq > Number(message.sent),
-    );
-    const beyondCut = isUnknown ? [] : this.#cutXs.map((x) => x + BEYOND);
-    return { x1, y1, x2: Math.max(x1 + STUB, ...beyondCut), y2: (y1 + y2) / 2 };
+    // A message that hasn't arrived ends after the cut, so that it crosses the cut if it was in flight there.
+    return { x1, y1, x2: Math.max(x1 + STUB, ...this.#cutXs.map((x) => x + BEYOND)), y2: (y1 + y2) / 2 };
   }
+}
+
+/**
+ * The balance after a restore. It includes the money that the snapshot caught, which has no arrow of its own here.
+ *
+ * @param {TraceEvent} restore @param {Diagram} diagram
+ */
+function restored({ process, snapshot, balance }, { events }) {
+  const record = events.find((one) => one.type === "record" && one.process === process && one.snapshot === snapshot);
+  const caught = Number(balance) - Number(record?.balance);
+  return caught > 0 ? `${dollars(record?.balance)} + ${dollars(caught)}` : balance !== undefined && dollars(balance);
 }
 
 /** @param {TraceEvent} event @param {boolean} chosen whether it belongs to the highlighted snapshot */
@@ -480,6 +515,9 @@ function shape(event, chosen) {
     case "restart":
     case "restore":
       return s("path", { class: "event back", d: "M-5-7 7 0-5 7Z" });
+    case "unreachable":
+    case "reachable":
+      return s("circle", { class: `event ${event.type}`, r: 5 });
     default:
       return s("rect", { class: "event gap", x: -8, y: -3, width: 16, height: 6 });
   }

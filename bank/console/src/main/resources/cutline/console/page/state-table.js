@@ -27,7 +27,7 @@ export class StateTable extends HTMLElement {
         return [
           name,
           dollars(state.balances.get(name)),
-          state.down.has(name) ? "killed" : (recording?.phase(name) ?? "up"),
+          state.absence(name) ?? recording?.phase(name) ?? "up",
           part ? `${dollars(part.balance)} for ${recording?.id}` : "–",
         ];
       }),

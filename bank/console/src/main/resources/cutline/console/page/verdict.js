@@ -22,6 +22,13 @@ export function verdict({ status, reason, consistent, total, expected }) {
   return consistent ? { sign: "✓", tone: "good", words: "exact" } : { sign: "●", tone: "", words: "complete" };
 }
 
+/** The verdict on a naive sum. @param {number} off how much too large it is @param {boolean} still whether no money was moving */
+export function naiveVerdict(off, still) {
+  return off === 0
+    ? { sign: "✓", tone: "good", words: still ? "right: nothing was moving" : "right, by luck" }
+    : { sign: "✗", tone: "bad", words: miss(off) };
+}
+
 /** @param {string|null|undefined} reason why a snapshot failed */
 export function isCanceled(reason) {
   return reason?.startsWith("canceled") ?? false;

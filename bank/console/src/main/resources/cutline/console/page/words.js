@@ -32,6 +32,10 @@ export function words(event) {
       return `${process} is killed`;
     case "restart":
       return `${process} restarts${event.balance === undefined ? "" : ` with ${dollars(event.balance)}`}`;
+    case "unreachable":
+      return `${process} stops answering`;
+    case "reachable":
+      return `${process} answers again`;
     case "restore":
       return `${process} restores ${snapshot}`;
     case "connect":
@@ -39,7 +43,7 @@ export function words(event) {
     case "disconnect":
       return `${process} disconnects from ${event.peer}`;
     case "gap":
-      return `Events are missing here: ${event.reason}`;
+      return `Events of ${from ?? process} are missing: ${event.reason}`;
     default:
       return `${process}: ${event.type}`;
   }

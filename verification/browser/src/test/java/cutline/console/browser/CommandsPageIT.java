@@ -28,6 +28,7 @@ class CommandsPageIT {
   private final Console console = Consoles.live(0, new AccessKeys(), List.of("A", "B", "C", "D"));
   private final ScriptedBank bank = new ScriptedBank(console.log());
   private final Queue<String> commands = new ConcurrentLinkedQueue<>();
+  private final Queue<Command> pending = new ConcurrentLinkedQueue<>();
   private final Page page = browser.page();
 
   @BeforeEach
@@ -42,9 +43,22 @@ class CommandsPageIT {
               }
 
               @Override
+              public List<Command> pending() {
+                return List.copyOf(pending);
+              }
+
+              @Override
+              public boolean isPaused() {
+                return commands.contains("pause");
+              }
+
+              @Override
               public boolean submit(Command command) {
-                String process = command.process();
-                return commands.add(command.kind().word() + (process == null ? "" : " " + process));
+                if (command.kind() == Command.Kind.RESTART) {
+                  pending.add(command);
+                }
+                Object target = command.snapshot() == null ? command.process() : command.snapshot();
+                return commands.add(command.kind().word() + (target == null ? "" : " " + target));
               }
             });
     page.navigate(console.launchLink());
@@ -134,16 +148,71 @@ class CommandsPageIT {
     awaitCommands("cancel");
   }
 
+  private void restore(String snapshot) {
+    List.of("A", "B", "C", "D")
+        .forEach(branch -> bank.add(branch, new EventDetails.Restore(snapshot, 1_000L)));
+  }
+
   @Test
-  void aRestoreEndsTheChoiceOfASnapshot() {
+  void aDoubleClickRestoresTheChosenSnapshotOnce() {
+    for (String id : List.of("A.1.1", "A.1.2")) {
+      bank.record("A", id);
+      bank.deliverAll();
+    }
+    console.log().notice(new Notice("", null, true, Map.of("A", 1_000L)));
+    press("3");
+    page.locator("[role=option]").first().click();
+    await(".titles h2", "Snapshot A.1.1");
+    page.getByText("Restore this snapshot").click();
+    awaitCommands("restore A.1.1");
+    restore("A.1.1"); // The restore is faster than the second click.
+    await("timeline-bar .place", "event %1$d of %1$d".formatted(console.log().last()));
+    page.locator("[data-command=restore][aria-disabled=false]")
+        .dispatchEvent("click", Map.of("detail", 2));
+    assertThat(page.locator(".titles h2").textContent()).isEqualTo("Snapshot A.1.1");
+    assertThat(page.locator("#naive").isVisible()).isFalse();
+    press("n");
+    awaitCommands("restore A.1.1", "naive");
+  }
+
+  @Test
+  void aRestartShowsUntilItEndsAndIsNotRepeated() {
+    bank.add("B", new EventDetails.Kill());
+    await("bank-stage .note", "killed");
+    press("r");
+    awaitCommands("restart B");
+    await("bank-stage .note", "restarting…");
+    await(".waiting", "Restarting B…");
+    press("r", "n");
+    awaitCommands("restart B", "naive");
+    pending.clear();
+    await("bank-stage .note", "killed");
+  }
+
+  @Test
+  void aPauseIsShownOnlyInThePresent() {
+    bank.send("AB", 5);
+    await("#in-flight", "\\$5");
+    press("p");
+    await(".waiting:visible", "Transfers are paused\\.");
+    console
+        .log()
+        .notice(
+            new Notice("", null, true, Map.of("A", 1_000L, "B", 1_000L, "C", 1_000L, "D", 1_000L)));
+    await(".naive .verdict", "right: nothing was moving");
+    press("ArrowLeft");
+    page.waitForCondition(() -> !page.locator(".waiting").isVisible());
+  }
+
+  @Test
+  void aSnapshotAfterARestoreEndsTheChoiceOfASnapshot() {
     bank.record("A", "A.1.1");
     bank.deliverAll();
     press("3");
     page.locator("[role=option]").click();
     press("1");
     await(".last h2", "Snapshot A.1.1");
-    List.of("A", "B", "C", "D")
-        .forEach(branch -> bank.add(branch, new EventDetails.Restore("A.1.1", 1_000L)));
+    restore("A.1.1");
     bank.record("B", "B.1.1");
     await(".last h2", "Snapshot B.1.1");
   }

@@ -118,30 +118,58 @@ class DemoPageIT {
   @Test
   void theSavedLogOfAControllersPageProvesItsSnapshots() throws Exception {
     try (Program a = Program.start(directory, "branch", "A", "0");
-        Program b = Program.start(directory, "branch", "B", "0")) {
-      Files.writeString(
-          directory.resolve("branches.txt"),
-          "A 127.0.0.1 %d\nB 127.0.0.1 %d\n".formatted(a.port(), b.port()));
-      String arguments =
-          "controller 2000 branches.txt --web=:0 --interval=500ms --every=20ms --delay=300ms";
-      try (Program controller = Program.start(directory, arguments.split(" ", -1))) {
-        Page page = browser.page();
-        page.navigate(
-            controller.awaitErr("Page: .*").err().stream()
-                .filter(line -> line.startsWith("Page: "))
-                .findFirst()
-                .orElseThrow()
-                .substring("Page: ".length()));
-        page.locator("g.node").first().waitFor();
-        page.waitForCondition(() -> snapshots(page).size() > 4);
-        Path log = directory.resolve("saved.ndjson");
-        Files.writeString(log, Browser.answer(page, "/api/export?format=ndjson"));
-        CommandResult checked = CommandResult.run("check", "--json", log.toString());
-        assertThat(checked.out())
-            .doesNotContain("INCONSISTENT", "INCOMPLETE")
-            .containsPattern("\"CONSISTENT\".*\"inFlightTotal\":[1-9]");
-      }
+        Program b = Program.start(directory, "branch", "B", "0");
+        Program controller = controller(a, b)) {
+      Page page = pageOf(controller);
+      page.waitForCondition(() -> snapshots(page).size() > 4);
+      Path log = directory.resolve("saved.ndjson");
+      Files.writeString(log, Browser.answer(page, "/api/export?format=ndjson"));
+      CommandResult checked = CommandResult.run("check", "--json", log.toString());
+      assertThat(checked.out())
+          .doesNotContain("INCONSISTENT", "INCOMPLETE")
+          .containsPattern("\"CONSISTENT\".*\"inFlightTotal\":[1-9]");
     }
+  }
+
+  @Test
+  void aControllersPageDoesNotClaimToKnowOfAKill() throws Exception {
+    try (Program a = Program.start(directory, "branch", "A", "0");
+        Program b = Program.start(directory, "branch", "B", "0");
+        Program controller = controller(a, b)) {
+      Page page = pageOf(controller);
+      Browser.awaitText(page.locator("#balances"), "\\$.*");
+      b.signal("KILL");
+      page.locator("[data-process=B][data-phase=unreachable]").waitFor();
+      assertThat(page.locator("bank-stage .note").allTextContents()).containsOnly("not answering");
+      Path log = directory.resolve("saved.ndjson");
+      Files.writeString(log, Browser.answer(page, "/api/export?format=ndjson"));
+      assertThat(log)
+          .content()
+          .contains("\"unreachable\"")
+          .doesNotContain("\"kill\"", "\"restart\"");
+      assertThat(CommandResult.run("check", log.toString()).err()).doesNotContain("must be");
+    }
+  }
+
+  private Program controller(Program a, Program b) throws Exception {
+    Files.writeString(
+        directory.resolve("branches.txt"),
+        "A 127.0.0.1 %d\nB 127.0.0.1 %d\n".formatted(a.port(), b.port()));
+    String arguments =
+        "controller 2000 branches.txt --web=:0 --interval=500ms --every=20ms --delay=300ms";
+    return Program.start(directory, arguments.split(" ", -1));
+  }
+
+  private Page pageOf(Program controller) throws Exception {
+    Page page = browser.page();
+    page.navigate(
+        controller.awaitErr("Page: .*").err().stream()
+            .filter(line -> line.startsWith("Page: "))
+            .findFirst()
+            .orElseThrow()
+            .substring("Page: ".length()));
+    page.locator("g.node").first().waitFor();
+    return page;
   }
 
   private static void killBeforeThePresentHasLoaded(Page page) {

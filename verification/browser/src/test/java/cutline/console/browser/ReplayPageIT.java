@@ -218,7 +218,10 @@ class ReplayPageIT {
     page.locator("g.node").first().waitFor();
     page.setViewportSize(1920, 1080); // Everything is enlarged.
     String picture = file(choose(page, "This picture as SVG"));
-    assertThat(picture).startsWith("<svg ").contains("$1,507").doesNotContain("class=\"legend");
+    assertThat(picture)
+        .startsWith("<svg ")
+        .contains("$1,507", "branch recording")
+        .doesNotContain("var(--");
     Matcher money = Pattern.compile("<image [^>]*width=\"([\\d.]+)").matcher(picture);
     assertThat(money.find()).isTrue();
     Number width = (Number) page.locator("bank-stage").evaluate("e => e.clientWidth");
