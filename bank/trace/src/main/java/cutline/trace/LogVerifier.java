@@ -36,7 +36,7 @@ public final class LogVerifier {
   private final Map<Long, VectorClock> atRecord = new HashMap<>();
   private final List<Violation> ofLog = new ArrayList<>();
   private final List<Verdict> verdicts = new ArrayList<>();
-  private final Map<String, NavigableMap<Long, String>> gaps = new LinkedHashMap<>();
+  private final Map<String, NavigableMap<Long, EventDetails.Gap>> gaps = new LinkedHashMap<>();
   private final Map<String, List<Event>> restores = new HashMap<>();
 
   private LogVerifier(EventLog log) {
@@ -152,8 +152,7 @@ public final class LogVerifier {
                       + (reason == null ? "" : ": " + reason));
         }
         case EventDetails.Gap gap ->
-            gaps.computeIfAbsent(event.process(), _ -> new TreeMap<>())
-                .put(event.seq(), gap.describe(event.process()));
+            gaps.computeIfAbsent(event.process(), _ -> new TreeMap<>()).put(event.seq(), gap);
         case EventDetails.Restore _ ->
             restores.computeIfAbsent(event.process(), _ -> new ArrayList<>()).add(event);
         default -> {}
@@ -170,9 +169,14 @@ public final class LogVerifier {
     return restores.getOrDefault(process, List.of());
   }
 
+  private NavigableMap<Long, EventDetails.Gap> gaps(String process) {
+    return gaps.getOrDefault(process, Collections.emptyNavigableMap());
+  }
+
   /**
-   * Returns the restore that voided a message in flight, or {@code null} if none did. This is the
-   * receiver's event if the log has it after the send event, and otherwise the sender's.
+   * Returns the restore that voided a message in flight, or {@code null} if none did, or if the
+   * message may have arrived in a gap before it. This is the receiver's event if the log has it
+   * after the send event, and otherwise the sender's.
    */
   public @Nullable Event voidedBy(LoggedMessage message) {
     Event sent = message.sent();
@@ -185,9 +189,14 @@ public final class LogVerifier {
     if (epoch == ofSender.size()) {
       return null;
     }
-    return epoch < ofReceiver.size() && ofReceiver.get(epoch).seq() > sent.seq()
-        ? ofReceiver.get(epoch)
-        : ofSender.get(epoch);
+    Event restore =
+        epoch < ofReceiver.size() && ofReceiver.get(epoch).seq() > sent.seq()
+            ? ofReceiver.get(epoch)
+            : ofSender.get(epoch);
+    boolean mayHaveArrived =
+        gaps(message.channel().to()).subMap(sent.seq(), restore.seq()).values().stream()
+            .anyMatch(gap -> gap.from() == null);
+    return mayHaveArrived ? null : restore;
   }
 
   private final class Judge {
@@ -224,11 +233,9 @@ public final class LogVerifier {
         Event record = cut.records().get(process);
         Event end = done.get(process);
         long start = record == null || alsoBeforeTheCut ? 0 : record.seq();
-        var last =
-            gaps.getOrDefault(process, Collections.emptyNavigableMap())
-                .lowerEntry(end == null ? Long.MAX_VALUE : end.seq());
+        var last = gaps(process).lowerEntry(end == null ? Long.MAX_VALUE : end.seq());
         if (last != null && last.getKey() > start) {
-          return last.getValue();
+          return last.getValue().describe(process);
         }
       }
       return null;

@@ -280,6 +280,20 @@ class LogVerifierTest {
     assertThat(verdict().status()).isEqualTo(Verdict.Status.UNPROVEN);
   }
 
+  @Test
+  void aRestoreVoidsNoMessageThatMayHaveArrivedInAGap() {
+    history.send("B", "D", 40);
+    history.then("D", new EventDetails.Gap("3 events")).send("B", "D", 5);
+    for (String process : List.of("B", "D")) {
+      history.then(process, new EventDetails.Restore("7", null));
+    }
+    LogVerifier verified = LogVerifier.of(log());
+    assertThat(verified.messages().all())
+        .filteredOn(message -> verified.voidedBy(message) != null)
+        .extracting(LoggedMessage::amount)
+        .containsExactly(5L);
+  }
+
   /** The restore returned both processes to a state from before the message was sent. */
   @Test
   void messageUndoneByARestoreIsNotInFlight() {

@@ -2,7 +2,7 @@
 
 import "./run-strip.js";
 import { get } from "./api.js";
-import { h, setText } from "./dom.js";
+import { h, setChild, setText } from "./dom.js";
 import { nothingYet } from "./snapshot-button.js";
 import { strip } from "./snapshot-strip.js";
 import { counted, dollars, listed } from "./format.js";
@@ -32,6 +32,8 @@ class CompareScreen extends HTMLElement {
   #current = null;
   /** Identifies the snapshot that the panels show, or will show once its events have been fetched. */
   #wanted = "";
+  /** There is one fetch at a time. If each new snapshot replaced it, a slow server's answers would never be drawn. */
+  #isFetching = false;
   /** The start of the period shown, in microseconds since the log's start. */
   #begin = 0;
 
@@ -95,12 +97,16 @@ class CompareScreen extends HTMLElement {
       this.#explain(
         h("p", { class: "empty" }, `Snapshot ${current.id} has no sums to compare: ${whyNoSums(current)}.`),
       );
-    } else if (wanted !== this.#wanted) {
+    } else if (wanted !== this.#wanted && !this.#isFetching) {
       if (!this.#current) {
         this.#explain(h("p", { class: "empty" }, "Loading…"));
       }
       this.#wanted = wanted;
-      this.#draw(current);
+      this.#isFetching = true;
+      this.#draw(current).finally(() => {
+        this.#isFetching = false;
+        this.render();
+      });
     }
   }
 
@@ -108,7 +114,7 @@ class CompareScreen extends HTMLElement {
   #explain(text) {
     this.#wanted = "";
     this.#current = null;
-    this.#none.replaceChildren(text);
+    setChild(this.#none, text);
     this.#panels.hidden = this.#replay.disabled = true;
   }
 

@@ -13,12 +13,19 @@ const MAX_TYPE_AHEAD = 2_000;
 export function dialog(title, ...content) {
   const box = h(
     "dialog",
-    { "aria-label": title, closedby: "any" },
+    { "aria-label": title },
     h("h2", {}, title),
     ...content,
     h("form", { method: "dialog" }, h("button", { type: "submit" }, "Close")),
   );
   box.addEventListener("close", () => box.remove());
+  // A click beside the dialog closes it, but not the second half of the double-click that has opened it.
+  box.addEventListener("click", ({ detail, clientX: x, clientY: y }) => {
+    const { left, right, top, bottom } = box.getBoundingClientRect();
+    if (detail === 1 && (x < left || x > right || y < top || y > bottom)) {
+      box.close();
+    }
+  });
   document.body.append(box);
   box.showModal();
   return box;

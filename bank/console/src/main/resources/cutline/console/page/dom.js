@@ -70,6 +70,18 @@ export function setText(element, text) {
 }
 
 /**
+ * Replaces the element's only child if the new one differs. An unchanged button thus keeps the focus.
+ *
+ * @param {Element} element
+ * @param {Element} child
+ */
+export function setChild(element, child) {
+  if (!child.isEqualNode(element.firstChild)) {
+    element.replaceChildren(child);
+  }
+}
+
+/**
  * @template {Element} E
  * @param {E} element
  * @param {Props} props

@@ -106,7 +106,9 @@ async function command(command) {
     const typed = await (app.chosen === null ? typedDuring(app.present()) : app.present().then(() => []));
     const { state } = app.player;
     const down = command === "restart";
-    const names = state.processes.filter((name) => state.down.has(name) === down);
+    // Commands run in order, so a restart may follow a kill that is still pending.
+    const dying = new Set(down ? app.pending("kill").map(({ process }) => process) : []);
+    const names = state.processes.filter((name) => state.down.has(name) === down || dying.has(name));
     // The only running branch isn't killed without asking, because the user may have meant another.
     const only = down && names.length === 1 ? names[0] : undefined;
     const chosen = app.chosen !== null && names.includes(app.chosen) ? app.chosen : only;

@@ -1,6 +1,6 @@
 /** The Snapshots screen: what each of the latest snapshots found, and where its time went. */
 
-import { h, setText } from "./dom.js";
+import { h, setChild, setText } from "./dom.js";
 import { counted, dollars, duration } from "./format.js";
 import { gantt } from "./gantt.js";
 import { nothingYet } from "./snapshot-button.js";
@@ -76,7 +76,7 @@ class SnapshotsScreen extends HTMLElement {
     const { snapshots, pinned, newest } = app;
     const current = newest ?? snapshots[0];
     this.#follow.setAttribute("aria-pressed", String(pinned === null));
-    this.#none.replaceChildren(nothingYet(app));
+    setChild(this.#none, nothingYet(app));
     this.#none.hidden = current !== undefined;
     this.#detail.hidden = current === undefined;
     this.#follow.hidden = current === undefined;

@@ -106,6 +106,9 @@ final class MemberView implements EventFetcher.Sink {
     if (!isUnreachable) {
       isUnreachable = true;
       addUntimed(new EventDetails.Unreachable());
+      if (!wasObserved) {
+        refused(reason); // Its address may be wrong, which only the reason shows.
+      }
     }
   }
 

@@ -195,4 +195,16 @@ class FaultsPageIT {
     page.keyboard().press("f");
     page.waitForCondition(() -> Browser.box(page.locator("bank-stage")).height > 600);
   }
+
+  @Test
+  void aPhoneHeldSidewaysShowsALessonsQuestionBesideItsPicture() {
+    page.setViewportSize(664, 390);
+    open("bank");
+    page.navigate(page.url().replaceAll("[?#].*", "") + "?lesson=marker-records-again&t=9#learn");
+    for (String part : List.of(".answers", ".lesson bank-stage")) {
+      page.locator(part).waitFor();
+      var box = Browser.box(page.locator(part));
+      assertThat(List.of(box.y, box.y + box.height)).as(part).allMatch(y -> y >= 0 && y <= 391);
+    }
+  }
 }
