@@ -91,7 +91,7 @@ final class LocationFingerprint {
 
   /**
    * Changes the fingerprint, and so voids the one in every copy that was made so far. Otherwise,
-   * {@code rsync --inplace} could put back such a copy without changing anything that we look at.
+   * rsync could write such a copy over our files without changing anything that we look at.
    */
   void renewFingerprint() throws IOException {
     renew(StoreDirectory.FORMAT);
