@@ -91,7 +91,7 @@ class WorldFileTest {
       delimiter = '|',
       value = {
         "\"seed\" | \"sede\" | 24:1: Missing creator property 'seed'",
-        "\"seed\": 37 | \"seed\": 37, \"seed\": 11 | 7:21: Duplicate",
+        "\"seed\": 58 | \"seed\": 58, \"seed\": 11 | 7:21: Duplicate",
         "\"process\":\"C\" | \"process\":\"X\" | 1:1: Crash[",
         "\"to\":\"C\" | \"to\":\"X\" | 1:1: Pay[",
         "\"amount\":33 | \"amount\":3.5 | 17:65: Cannot coerce Floating-point value",
