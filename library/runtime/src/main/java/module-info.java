@@ -28,6 +28,9 @@ module cutline.runtime {
       cutline.operations,
       cutline.rocksdb,
       cutline.tcp;
+  exports cutline.runtime.journal to
+      cutline.api,
+      cutline.testkit;
   exports cutline.runtime.listener to
       cutline.api,
       cutline.bank,

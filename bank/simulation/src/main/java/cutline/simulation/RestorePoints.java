@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
+import cutline.runtime.wire.KeyedPiece;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
 import java.time.Duration;
@@ -98,7 +99,7 @@ final class RestorePoints {
 
   private void requireKeyedState(SnapshotResult<TracedState, TracedTransfer> snapshot) {
     SnapshotId id = id(snapshot);
-    CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
+    CompletableFuture<SortedMap<String, KeyedPiece>> fetched = new CompletableFuture<>();
     world.processes.getFirst().post(access -> access.fetchKeyedState(id, FETCH_TIMEOUT, fetched));
     world.settle();
     if (fetched.isCompletedExceptionally()
@@ -114,7 +115,7 @@ final class RestorePoints {
         .states()
         .forEach((name, state) -> {
           Map<String, String> actual =
-              entries(fetched.resultNow().getOrDefault(name, ByteString.EMPTY));
+              entries(fetched.resultNow().getOrDefault(name, KeyedPiece.getDefaultInstance()).getEntries());
           if (!actual.equals(KeyedDigits.of(state))) {
             throw Law.KEYED_STATE_EXACT.broken(
                 "in snapshot %s, %s has the keyed state %s instead of %s",

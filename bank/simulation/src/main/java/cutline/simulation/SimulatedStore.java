@@ -146,8 +146,8 @@ final class SimulatedStore implements Store {
   }
 
   @Override
-  public void scan(String prefix, BiConsumer<String, byte[]> visitor) {
-    disk.scan(prefix, visitor);
+  public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor) {
+    disk.scan(prefix, from, limit, visitor);
   }
 
   void requireForgotten(String name, int processes) {

@@ -31,7 +31,7 @@ class ClientPromptTest {
     public void commit(Batch batch) {}
 
     @Override
-    public void scan(String prefix, BiConsumer<String, byte[]> visitor) {}
+    public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor) {}
 
     @Override
     public void close() {}

@@ -31,7 +31,7 @@ public interface Context<M> {
    * is committed. The first reply stands, so this method does nothing if the request already has
    * one, or if this node has no such request.
    *
-   * @throws IllegalArgumentException if the encoded reply is larger than 55 KiB
+   * @throws IllegalArgumentException if the encoded reply is larger than 60 KiB
    */
   void reply(String key, M reply);
 
@@ -39,17 +39,33 @@ public interface Context<M> {
    * Makes a request to a {@linkplain NodeBuilder#service service}. Once the current call is
    * committed, the node calls the service until it answers, and then passes the answer to {@link
    * Application#deliver}, exactly once. Requests run in any order. While a request is unanswered,
-   * making it again with the same key and an equal message does nothing.
+   * making it again with the same key and an equal message does nothing. If a restore has forgotten
+   * it, the request continues where it was: with its id, its age and its recorded answer.
    *
-   * @param key names the effect, in 1 to 200 ASCII characters without spaces. After a restore, your
+   * @param key names the effect, in 1 to 512 ASCII characters without spaces. After a restore, your
    *     application may decide on the same effect again, and must then use the same key and
    *     message. So derive both from the client's request, never from a counter, a clock or chance
-   * @throws RefusedException if the service has too many unanswered requests. As with {@link
+   * @throws RefusedException if the service has too many unanswered requests, or the disk is nearly
+   *     full. As with {@link
    *     #send}, requests from {@link Application#deliver} are never refused
    * @throws IllegalArgumentException if there is no such service, the key is invalid, or the
-   *     encoded request is larger than 55 KiB
+   *     encoded request is larger than 60 KiB
    */
   void request(String service, String key, M request);
+
+  /**
+   * Takes one of this node's {@linkplain Node#forgottenRequests forgotten requests} off the list.
+   * Do this in the call that makes up for its effect, for example with a refund, so that both are
+   * committed together.
+   *
+   * @param answer what {@link Application#deliver} gets, instead of the service's answer, if the
+   *     application still makes this request again, such as "refunded". The node keeps it as long
+   *     as it {@linkplain NodeBuilder#keepReplies keeps replies}
+   * @throws RefusedException if the request is no longer listed, because it has been made again or
+   *     settled. Don't catch this, so that the refund is undone, too
+   * @throws IllegalArgumentException if the encoded answer is larger than 55 KiB
+   */
+  void settle(ForgottenRequest<M> request, M answer);
 
   /**
    * Returns whether there is a connection to a peer now. You can send messages without one, and a

@@ -30,6 +30,11 @@ import java.util.stream.Stream;
  *       none
  *   <li>{@code cutline.service.unanswered} and {@code cutline.service.age}: the same for the
  *       requests to each {@code service}
+ *   <li>{@code cutline.service.forgotten}: the {@linkplain Node#forgottenRequests forgotten
+ *       requests} to all services
+ *   <li>{@code cutline.journal.entries}: the kept replies, and the records of requests to services
+ *       and of their answers
+ *   <li>{@code cutline.journal.size}: their bytes in the store, without its indexes
  * </ul>
  *
  * <p>The channels' metrics also list each service as a {@code peer}.
@@ -59,6 +64,9 @@ public final class CutlineMetrics implements MeterBinder {
     bindRequests(registry, "cutline.clients", "", Tags.empty());
     node.services.forEach(
         service -> bindRequests(registry, "cutline.service", service, Tags.of("service", service)));
+    bind(registry, Gauge.builder("cutline.service.forgotten", node.gauges, all -> all.journal.listed()));
+    bind(registry, Gauge.builder("cutline.journal.entries", node.gauges, all -> all.journal.entries()));
+    bind(registry, Gauge.builder("cutline.journal.size", node.gauges, all -> all.journal.bytes()).baseUnit("bytes"));
     bindChannel(registry, "cutline.self", node.name, Tags.empty());
     Stream.concat(node.others.stream(), node.services.stream())
         .forEach(peer -> bindChannel(registry, "cutline.channel", peer, Tags.of("peer", peer)));

@@ -16,6 +16,11 @@ import java.util.function.Function;
  * messages in flight, and the unanswered requests. A snapshot is immutable. To start a new system
  * from it, {@link #save} it and pass the file to {@link NodeBuilder#startFrom}.
  *
+ * <p>A new system also needs the <i>journal</i>: the replies that the nodes keep, and their {@linkplain
+ * Node#forgottenRequests forgotten requests}. That may be much larger than the heap, so it stays in
+ * the nodes, or in the file that the snapshot was loaded from. {@link #save} and {@link #without}
+ * read it from there, so call them while the nodes are running, or the file is unchanged.
+ *
  * @param <S> the type of the application's state
  * @param <M> the type of the application's messages
  */
@@ -98,15 +103,31 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
    *     have the same key in a map or for a timer; combine those first, with {@link
    *     #withKeyedState} or {@link #withTimers}. Nor may both know the key of a request, unless
    *     both have given the same reply, byte for byte, to the same message
+   * @throws java.io.UncheckedIOException if the journal is unavailable
    */
   GlobalSnapshot<S, M> without(String leaving, String heir, BinaryOperator<S> merge);
+
+  /**
+   * Returns a snapshot without the replies that were given before this time. In a system that
+   * starts from it, a repeat of such a request runs again. That system keeps the other replies for
+   * the whole of {@link NodeBuilder#keepReplies} again.
+   */
+  GlobalSnapshot<S, M> withoutRepliesBefore(Instant time);
+
+  /**
+   * Returns a snapshot without any replies or forgotten requests, which can be saved even if the
+   * nodes have stopped. In a system that starts from it, every repeat of an answered request runs
+   * again.
+   */
+  GlobalSnapshot<S, M> withoutJournal();
 
   /**
    * Returns a snapshot in a new format, with each state, message, request and kept reply converted.
    * Requests to services keep their ids, and a client's kept key then counts as a repeat with any
    * message. Keyed state keeps its encoding. If its format or the codec changes, read {@linkplain
    * #keyedStateNames each map} from this snapshot, and pass the converted values to the new
-   * snapshot's {@link #withKeyedState}.
+   * snapshot's {@link #withKeyedState}. The journal is converted only when it is read, so {@link
+   * #save} calls {@code newMessage}, too, and passes its exceptions on.
    */
   <T, N> GlobalSnapshot<T, N> convert(
       Codec<T, N> newCodec, Function<S, T> newState, Function<M, N> newMessage);
@@ -115,6 +136,7 @@ public sealed interface GlobalSnapshot<S, M> permits SnapshotContent {
    * Writes this snapshot to a file, and waits until the file is on disk. An existing file is
    * replaced atomically, so a crash leaves either the old or the new snapshot.
    *
+   * @throws IOException if the file can't be written, or the journal is unavailable
    * @throws IllegalStateException if edits have taken keys or timers from a process while messages
    *     to it are in flight or it has unanswered requests, because those messages may need them. An
    *     heir must have those of the process whose messages it receives. Edit a snapshot without

@@ -2,13 +2,14 @@ package cutline.api;
 
 import cutline.api.RefusedException.Reason;
 import cutline.api.internal.Adapters;
-import cutline.api.internal.SavedRequests;
+import cutline.api.internal.ForgottenLists;
 import cutline.api.internal.Snapshots;
 import cutline.core.SnapshotId;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Progress;
 import cutline.runtime.RequestSettings;
 import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.journal.Journal;
 import cutline.runtime.listener.DecidedSnapshot;
 import cutline.runtime.listener.HaltCause;
 import cutline.runtime.listener.NodeListener;
@@ -35,6 +36,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,16 +182,64 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   }
 
   /**
-   * Returns the requests to services that a {@link #restore} has forgotten at this node, oldest
-   * first. They were made after the snapshot, so the services may have carried them out, but the
-   * application no longer knows of them. A request leaves the list when the application makes it
-   * again, or once the restore is older than the time for {@link NodeBuilder#keepReplies}.
+   * Returns the reply for a key that this node knows, whatever its message was. Use this after a
+   * {@link KeyReusedException}, to tell the client what has become of its first request. The key
+   * alone is enough, so first check that it belongs to that client.
    *
-   * @return a future that fails with a {@link RefusedException} if the whole list didn't fit into
-   *     an eighth of the heap
+   * @param timeout how long to wait if the request has no reply yet, from zero to one day
+   * @return a future like that of {@link #request}. If the key is unknown, it fails with a {@link
+   *     RefusedException} for the reason {@link Reason#NOT_FOUND}
+   * @throws IllegalArgumentException if the timeout is out of range
+   */
+  public CompletableFuture<M> awaitReply(String key, Duration timeout) {
+    return calls.awaitReply(key, timeout);
+  }
+
+  /**
+   * Returns the requests to services that a {@link #restore} has forgotten at this node. They were
+   * made after the snapshot, so the services may have carried them out, but the application no
+   * longer knows of them. A request stays in the list until the application makes it again, or
+   * {@linkplain Context#settle settles} it.
+   *
+   * <p>The list may be larger than the heap, so the stream fetches a few requests at a time, and
+   * waits for the node to do so. You can settle them meanwhile. If the node refuses, the stream
+   * throws the {@link RefusedException}.
+   */
+  public Stream<ForgottenRequest<M>> forgottenRequests() {
+    return ForgottenLists.requests(
+        from -> PendingCalls.join(calls.read(access -> access.forgottenRequests(from))), codec);
+  }
+
+  /**
+   * Returns all {@link #forgottenRequests} at once, oldest first, without their answers.
+   *
+   * @return a future that fails with a {@link RefusedException} if they don't fit into an eighth of
+   *     the heap
    */
   public CompletableFuture<List<Request<M>>> forgotten() {
-    return calls.read(access -> SavedRequests.forgotten(access, codec));
+    return calls.read(access -> ForgottenLists.all(access, codec));
+  }
+
+  /**
+   * Returns the replies that this node has given to clients, and that a {@link #restore} has
+   * forgotten, oldest first. Those clients believe in something that has been undone. A reply
+   * leaves the list when its client repeats the request, or at the end of {@link
+   * NodeBuilder#keepReplies}. The stream works like that of {@link #forgottenRequests}.
+   */
+  public Stream<ForgottenReply<M>> forgottenReplies() {
+    return ForgottenLists.replies(
+        from -> PendingCalls.join(calls.read(access -> access.forgottenReplies(from))), codec);
+  }
+
+  /**
+   * Deletes the recorded answer of one of the {@link #forgottenRequests}. If the application makes
+   * that request again, the node then asks the service, with the same id. The provider may have
+   * forgotten the id by then, and carry the request out a second time.
+   *
+   * @return a future that fails with a {@link RefusedException} if the request is no longer listed
+   */
+  public CompletableFuture<@Nullable Void> discardAnswer(ForgottenRequest<M> request) {
+    return calls.apply(access -> access.discardAnswer(request.number(), request.id()));
   }
 
   /**
@@ -212,7 +262,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /**
    * Takes a snapshot of all nodes in the system, including their keyed state and the messages in
    * flight. This copies all keyed state to this node, and fails if that takes more than a third of
-   * the heap. If you only want to {@link #restore} the snapshot, use {@link #checkpoint}.
+   * the heap. The kept replies stay in the nodes until you {@linkplain GlobalSnapshot#save save} it.
+   * If you only want to {@link #restore} the snapshot, use {@link #checkpoint}.
    *
    * @param timeout how long to wait for all nodes, from zero to one day. Once they have answered,
    *     their keyed state may take as long again to arrive
@@ -247,7 +298,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /**
    * Returns the ids of the snapshots that this node can {@link #restore}, sorted by initiator and
    * then from oldest to newest. A node keeps the last 16 complete snapshots of each initiator. If
-   * it has keyed state, timers, requests or services, it keeps the last 16 complete snapshots of
+   * it has keyed state, timers or unanswered requests, it keeps the last 16 complete snapshots of
    * all initiators together, or fewer, even none, if more than 100,000 keys are added and removed
    * again between two of them. A restore is refused if another node no longer keeps the snapshot.
    * After a restore, a node may list a snapshot only once it has reconnected to that snapshot's
@@ -301,13 +352,25 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
 
   /**
    * Deletes the message that blocks a channel. It is never delivered, and later snapshots don't
-   * contain it.
+   * contain it. If it is a service's answer, its request ends without one, also after a restore.
    *
    * @param id the message's {@link BlockedChannel#messageId}
    * @return a future that fails with a {@link RefusedException} if there is no such message
    */
   public CompletableFuture<@Nullable Void> drop(String id) {
     return calls.apply(access -> access.drop(id));
+  }
+
+  /**
+   * Deletes the answer that blocks a service's channel, and asks the service again, with the same
+   * id. The provider may have forgotten the id by now, and carry the request out a second time.
+   *
+   * @param id the answer's {@link BlockedChannel#messageId}
+   * @return a future that fails with a {@link RefusedException} if there is no such answer, or if a
+   *     restored snapshot already had it in flight
+   */
+  public CompletableFuture<@Nullable Void> discardAnswer(String id) {
+    return calls.apply(access -> access.discardAnswer(id));
   }
 
   /**
@@ -454,6 +517,11 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     @Override
     public void measuredRequests(String service, int unanswered, long oldest) {
       gauges.unanswered.put(service, new Gauges.Unanswered(unanswered, oldest));
+    }
+
+    @Override
+    public void measuredJournal(Journal.Size size) {
+      gauges.journal = size;
     }
 
     @Override

@@ -274,9 +274,7 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   /**
-   * Adds a service, which the application can call with {@link Context#request}. After its first
-   * service, a node can no longer restore the earlier snapshots in which it had no keyed state or
-   * timers.
+   * Adds a service, which the application can call with {@link Context#request}.
    *
    * @param name the sender of the service's answers: 1 to 40 ASCII letters, digits, {@code _},
    *     {@code .} or {@code -}. No node may have the same name. Stored requests and their ids refer
@@ -294,10 +292,11 @@ public final class NodeBuilder<S, M, A extends Application<S, M>> {
   }
 
   /**
-   * Sets how long the node keeps each reply to a {@linkplain Node#request request}, and lists the
-   * requests that a restore has {@linkplain Node#forgotten forgotten}; by default, 24 hours. It may
-   * keep them a tenth longer. After that, the same key counts as a new request. While the replies
-   * fill a quarter of the heap, new keys are refused with {@link RefusedException.Reason#BUSY}.
+   * Sets how long the node keeps each reply to a {@linkplain Node#request request}, and each
+   * {@linkplain Context#settle settlement}; by default, 60 days. After that, the same key counts as
+   * a new request, so choose more time than your providers keep an id. Only the time for which the
+   * node runs counts, and it may keep them a tenth longer. They are in the store, and while that is
+   * nearly full, new keys are refused with {@link RefusedException.Reason#BUSY}.
    *
    * @throws IllegalArgumentException unless the time is from a second to 3,650 days
    */

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
@@ -19,6 +20,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -97,6 +99,15 @@ final class PendingCalls<S, M> {
     return query(Need.CURRENT_STATE, () -> engine.call(Need.CURRENT_STATE, action));
   }
 
+  /** Waits for a call, and throws its own exception if it fails. */
+  static <T> T join(CompletableFuture<T> call) {
+    try {
+      return call.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
   /** Runs an action that may change something on the node's thread. */
   <T extends @Nullable Object> CompletableFuture<T> change(Function<NodeAccess<S, M>, T> action) {
     return start(Need.LASTING_STATE, Kind.CHANGE, () -> engine.call(Need.LASTING_STATE, action));
@@ -110,14 +121,28 @@ final class PendingCalls<S, M> {
     });
   }
 
+  /** See {@link Node#request}. */
+  CompletableFuture<M> ask(String key, M message, Duration timeout) {
+    ClientRequest request = new ClientRequest(key);
+    return await(key, request, timeout, (access, reply) -> access.accept(request, message, reply));
+  }
+
+  /** See {@link Node#awaitReply}. */
+  CompletableFuture<M> awaitReply(String key, Duration timeout) {
+    return await(key, null, timeout, (access, reply) -> access.awaitReply(key, reply));
+  }
+
   /**
-   * See {@link Node#request}. The timeout ends the caller's wait at once, but the request counts as
+   * Runs an action that arranges for a key's reply, and waits for that. The timeout ends the caller's wait at once, but the request counts as
    * pending until the node's thread has taken it. Otherwise, a hung node's mailbox could grow
    * without limit.
    */
-  CompletableFuture<M> ask(String key, M message, Duration timeout) {
+  private CompletableFuture<M> await(
+      String key,
+      @Nullable ClientRequest request,
+      Duration timeout,
+      BiConsumer<NodeAccess<S, M>, CompletableFuture<M>> action) {
     long delay = Adapters.requireTimeout(timeout);
-    ClientRequest request = new ClientRequest(key);
     CompletableFuture<M> reply = new CompletableFuture<>();
     CompletableFuture<M> promise =
         start(
@@ -129,7 +154,7 @@ final class PendingCalls<S, M> {
                         Need.LASTING_STATE,
                         request,
                         access -> {
-                          access.accept(request, message, reply);
+                          action.accept(access, reply);
                           return true;
                         })
                     .thenCompose(accepted -> reply));

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs the steps of snapshots and restores on a node's thread. Unlike calls, these outlast their
@@ -51,6 +52,11 @@ final class SnapshotActions<S, M> implements Snapshots.Actions<S, M> {
               result.completeExceptionally(failure);
               return null;
             });
+  }
+
+  @Override
+  public <T> T await(Supplier<CompletableFuture<T>> call) {
+    return PendingCalls.join(calls.query(Need.CURRENT_STATE, call));
   }
 
   private void track(CompletableFuture<?> result) {

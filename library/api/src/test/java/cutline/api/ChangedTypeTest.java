@@ -7,6 +7,7 @@ import cutline.api.RelatedTypes.Version;
 import cutline.api.internal.Adapters;
 import cutline.core.ChannelOrder;
 import cutline.core.Topology;
+import cutline.runtime.journal.EntrySource;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.RequestSettings;
@@ -136,7 +137,7 @@ class ChangedTypeTest {
                   .toByteString());
     }
     Store store = new MemoryStore();
-    StoredProcess.create(store, "system", ChannelOrder.FIFO, part.build());
+    StoredProcess.create(store, "system", ChannelOrder.FIFO, part.build(), EntrySource.EMPTY);
     return store;
   }
 

@@ -44,7 +44,7 @@ class FullDiskTest {
     }
 
     @Override
-    public void scan(String prefix, BiConsumer<String, byte[]> visitor) {}
+    public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor) {}
 
     @Override
     public void close() {}

@@ -271,24 +271,39 @@ public final class PostgresStore implements Store {
   }
 
   @Override
-  public synchronized void scan(String prefix, BiConsumer<String, byte[]> visitor)
+  public synchronized void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
       throws StoreException {
-    byte[] from = Utf8Keys.bytes(prefix);
-    while (true) {
-      List<Object[]> page =
-          database.execute(statements.page(head, from, Utf8Keys.upperBound(prefix)), this::recover);
-      long bytes = 0;
-      for (Object[] row : page) {
-        byte[] value = (byte[]) row[1];
-        bytes += value.length;
-        visitor.accept(Utf8Keys.text((byte[]) row[0]), value);
-      }
-      if (page.size() < Statements.PAGE_ROWS && bytes < Statements.PAGE_BYTES) {
+    byte[] next = Utf8Keys.bytes(from);
+    for (int left = limit; left > 0; ) {
+      int rows = Math.min(left, Statements.PAGE_ROWS);
+      Sql query = statements.page(head, next, Utf8Keys.upperBound(prefix), rows);
+      List<Object[]> page = database.execute(query, this::recover);
+      long bytes = visit(page, visitor);
+      if (page.size() < rows && bytes < Statements.PAGE_BYTES) {
         return;
       }
+      left -= page.size();
       byte[] last = (byte[]) page.getLast()[0];
-      from = Arrays.copyOf(last, last.length + 1); // The smallest key after the last one.
+      next = Arrays.copyOf(last, last.length + 1); // The smallest key after the last one.
     }
+  }
+
+  @Override
+  public synchronized void get(List<String> keys, BiConsumer<String, byte[]> visitor)
+      throws StoreException {
+    byte[][] wanted = keys.stream().map(Utf8Keys::bytes).toArray(byte[][]::new);
+    visit(database.execute(statements.get(head, wanted), this::recover), visitor);
+  }
+
+  /** Passes on rows with a key and a value, and returns the size of the values. */
+  private static long visit(List<Object[]> rows, BiConsumer<String, byte[]> visitor) {
+    long bytes = 0;
+    for (Object[] row : rows) {
+      byte[] value = (byte[]) row[1];
+      bytes += value.length;
+      visitor.accept(Utf8Keys.text((byte[]) row[0]), value);
+    }
+    return bytes;
   }
 
   @Override

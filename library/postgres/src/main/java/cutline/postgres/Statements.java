@@ -429,20 +429,37 @@ record Statements(String schema, String member, long self) {
   }
 
   /** Returns the first keys and values in a range, and then checks that nobody else has written. */
-  Sql page(Head head, byte[] from, byte[] to) {
+  Sql page(Head head, byte[] from, byte[] to, int rows) {
     return sql(
-        """
-        SELECT key, value FROM (
-          SELECT key, value, sum(length(value)) OVER (ORDER BY key) - length(value) AS earlier
-          FROM {schema}.cutline_entry WHERE member = ? AND key >= ? AND key < ? ORDER BY key LIMIT ?
-        ) AS page WHERE earlier < ? ORDER BY key;
-        SELECT 1 / count(*) FROM {schema}.cutline_member WHERE name = ? AND owner = ? AND commits = ?\
-        """,
-        member,
-        from,
-        to,
-        PAGE_ROWS,
-        PAGE_BYTES,
+            """
+            SELECT key, value FROM (
+              SELECT key, value, sum(length(value)) OVER (ORDER BY key) - length(value) AS earlier
+              FROM {schema}.cutline_entry WHERE member = ? AND key >= ? AND key < ? ORDER BY key LIMIT ?
+            ) AS page WHERE earlier < ? ORDER BY key\
+            """,
+            member,
+            from,
+            to,
+            rows,
+            PAGE_BYTES)
+        .then(requireHead(head));
+  }
+
+  /** Like {@link #page}, for single keys. As in {@link #delete}, each gets its own index lookup. */
+  Sql get(Head head, byte[][] keys) {
+    return sql(
+            """
+            SELECT wanted, value FROM unnest(?) AS wanted,
+              LATERAL (SELECT value FROM {schema}.cutline_entry WHERE member = ? AND key = wanted LIMIT 1) AS found\
+            """,
+            keys,
+            member)
+        .then(requireHead(head));
+  }
+
+  private Sql requireHead(Head head) {
+    return sql(
+        "SELECT 1 / count(*) FROM {schema}.cutline_member WHERE name = ? AND owner = ? AND commits = ?",
         member,
         head.owner,
         head.commits);

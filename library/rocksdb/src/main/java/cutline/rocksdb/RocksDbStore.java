@@ -2,10 +2,12 @@ package cutline.rocksdb;
 
 import cutline.runtime.store.Batch;
 import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
 import cutline.runtime.store.Utf8Keys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -129,8 +131,7 @@ public final class RocksDbStore implements Store {
     @Nullable RocksDB database = null;
     try {
       database = RocksDB.open(settings.options(), directory.path().toString());
-      // Check every block now, so that any damage is found before the store is used.
-      database.verifyChecksum();
+      verifyChecksums(database);
       RocksDbStore store = new RocksDbStore(directory, location, settings, database);
       if (isStart) {
         store.checkLocation(report); // First, because a write erases the evidence in the end mark.
@@ -143,6 +144,30 @@ public final class RocksDbStore implements Store {
       }
       settings.close();
       throw e;
+    }
+  }
+
+  /**
+   * Reads everything but the journal, so that damage is found before the store is used. The journal
+   * can take hundreds of gigabytes, so its blocks are checked only when they are read.
+   */
+  private static void verifyChecksums(RocksDB database) throws RocksDBException {
+    try (Slice journal = new Slice(Utf8Keys.bytes(StoreKey.JOURNAL));
+        ReadOptions before = new ReadOptions().setFillCache(false).setIterateUpperBound(journal);
+        ReadOptions after = new ReadOptions().setFillCache(false)) {
+      readAll(database, before, new byte[0]);
+      readAll(database, after, Utf8Keys.upperBound(StoreKey.JOURNAL));
+    }
+  }
+
+  private static void readAll(RocksDB database, ReadOptions range, byte[] from)
+      throws RocksDBException {
+    try (RocksIterator entries = database.newIterator(range)) {
+      entries.seek(from);
+      while (entries.isValid()) {
+        entries.next();
+      }
+      entries.status();
     }
   }
 
@@ -256,14 +281,15 @@ public final class RocksDbStore implements Store {
   }
 
   @Override
-  public synchronized void scan(String prefix, BiConsumer<String, byte[]> visitor)
+  public synchronized void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
       throws StoreException {
     requireUsable();
     runningScans++;
     try (Slice end = new Slice(Utf8Keys.upperBound(prefix));
         ReadOptions range = new ReadOptions().setIterateUpperBound(end);
         RocksIterator entries = database.newIterator(range)) {
-      for (entries.seek(Utf8Keys.bytes(prefix)); entries.isValid(); entries.next()) {
+      int left = limit;
+      for (entries.seek(Utf8Keys.bytes(from)); entries.isValid() && left-- > 0; entries.next()) {
         visitor.accept(Utf8Keys.text(entries.key()), entries.value());
       }
       entries.status();
@@ -271,6 +297,22 @@ public final class RocksDbStore implements Store {
       throw DiskErrors.with("cannot read the store in " + directory, e);
     } finally {
       runningScans--;
+    }
+  }
+
+  @Override
+  public synchronized void get(List<String> keys, BiConsumer<String, byte[]> visitor)
+      throws StoreException {
+    requireUsable();
+    try {
+      for (String key : keys) {
+        byte[] value = database.get(Utf8Keys.bytes(key)); // Unlike a scan, this uses the filters.
+        if (value != null) {
+          visitor.accept(key, value);
+        }
+      }
+    } catch (RocksDBException e) {
+      throw DiskErrors.with("cannot read the store in " + directory, e);
     }
   }
 

@@ -3,8 +3,10 @@ package cutline.rocksdb;
 import cutline.runtime.store.Batch;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.Store.StoreException;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -25,6 +27,12 @@ public final class WaitingStore implements Store {
    * log's contents to a new file.
    */
   private static final long MIN_FREE_BYTES = 8 << 20;
+
+  /**
+   * The room for the work that is under way, and for RocksDB, which rewrites several files to
+   * delete anything. A small disk reserves a tenth instead.
+   */
+  private static final long RESERVED_BYTES = 1 << 30;
 
   private final Path directory;
   private final Consumer<String> report;
@@ -147,9 +155,25 @@ public final class WaitingStore implements Store {
   }
 
   @Override
-  public synchronized void scan(String prefix, BiConsumer<String, byte[]> visitor)
+  public synchronized void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
       throws StoreException {
-    store.scan(prefix, visitor);
+    store.scan(prefix, from, limit, visitor);
+  }
+
+  @Override
+  public synchronized void get(List<String> keys, BiConsumer<String, byte[]> visitor)
+      throws StoreException {
+    store.get(keys, visitor);
+  }
+
+  @Override
+  public @Nullable String whyNoRoom() {
+    File disk = directory.toFile();
+    long free = disk.getUsableSpace();
+    return free >= RESERVED_BYTES || free >= disk.getTotalSpace() / 10
+        ? null
+        : "the disk of %s has only %,d MiB left: free some space, or shorten keepReplies"
+            .formatted(directory, free >> 20);
   }
 
   @Override

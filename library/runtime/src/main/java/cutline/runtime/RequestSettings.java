@@ -7,14 +7,14 @@ import java.util.TreeMap;
 /**
  * How a process deals with requests.
  *
- * @param retention how long it keeps replies, and the requests that a restore has forgotten
+ * @param retention how long it keeps replies and settlements
  * @param services the services that its application may call, by name
  */
 public record RequestSettings<M>(Duration retention, SortedMap<String, EngineService<M>> services) {
 
   /** Returns the default retention, and no services. */
   public static <M> RequestSettings<M> defaults() {
-    return new RequestSettings<>(Duration.ofDays(1), new TreeMap<>());
+    return new RequestSettings<>(Duration.ofDays(60), new TreeMap<>());
   }
 
   /** Returns a copy with another retention, or throws an {@link IllegalArgumentException}. */

@@ -19,7 +19,7 @@ public interface Sender<M> {
    */
   void send(String to, M message);
 
-  /** Returns the name of this process. The bank doesn't need this, or the next two methods. */
+  /** Returns the name of this process. The bank doesn't need this, or the next three methods. */
   default String name() {
     throw new UnsupportedOperationException();
   }
@@ -31,6 +31,11 @@ public interface Sender<M> {
 
   /** Makes a request to an {@link EngineService}. The API's {@code Context} has the rules. */
   default void request(String service, String key, M request) {
+    throw new UnsupportedOperationException();
+  }
+
+  /** Settles a forgotten request. The API's {@code Context} has the rules. */
+  default void settle(long number, String id, M answer) {
     throw new UnsupportedOperationException();
   }
 

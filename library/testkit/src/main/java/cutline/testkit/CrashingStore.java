@@ -6,6 +6,7 @@ import cutline.runtime.store.Batch;
 import cutline.runtime.store.Store;
 import java.util.Random;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A store that can end a step with a crash: before the commit, after it, or after one of the
@@ -98,8 +99,13 @@ final class CrashingStore implements Store {
   }
 
   @Override
-  public void scan(String prefix, BiConsumer<String, byte[]> visitor) throws StoreException {
-    store.scan(prefix, visitor);
+  public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor) throws StoreException {
+    store.scan(prefix, from, limit, visitor);
+  }
+
+  @Override
+  public @Nullable String whyNoRoom() {
+    return store.whyNoRoom();
   }
 
   @Override

@@ -11,7 +11,11 @@ import cutline.api.RefusedException;
 import cutline.api.Request;
 import cutline.api.Service;
 import cutline.api.internal.Adapters;
-import cutline.api.internal.SavedRequests;
+import cutline.api.internal.ForgottenLists;
+import cutline.api.ForgottenReply;
+import cutline.api.ForgottenRequest;
+import cutline.runtime.ClientRequest;
+import cutline.runtime.node.NodeAccess;
 import cutline.runtime.EngineService;
 import cutline.runtime.RequestSettings;
 import cutline.runtime.memory.MemoryStore;
@@ -26,6 +30,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,8 +136,23 @@ public final class TestNode<S, M, A extends Application<S, M>> {
    * @throws OutcomeUnknownException if the node crashes during the call
    */
   public CompletableFuture<M> request(String key, M message, Duration timeout) {
+    ClientRequest request = new ClientRequest(key);
+    return await(key, timeout, (access, reply) -> access.accept(request, message, reply));
+  }
+
+  /**
+   * Like {@link Node#awaitReply}. The future works like that of {@link #request}.
+   *
+   * @throws RefusedException if the key is unknown
+   */
+  public CompletableFuture<M> awaitReply(String key, Duration timeout) {
+    return await(key, timeout, (access, reply) -> access.awaitReply(key, reply));
+  }
+
+  private CompletableFuture<M> await(
+      String key, Duration timeout, BiConsumer<NodeAccess<S, M>, CompletableFuture<M>> action) {
     long delay = Adapters.requireTimeout(timeout);
-    CompletableFuture<M> reply = confirmed(driver -> driver.ask(key, message));
+    CompletableFuture<M> reply = confirmed(driver -> driver.ask(action));
     boolean hasReplied = reply.isDone();
     CompletableFuture<M> promise = new VirtualFuture<>(world);
     var expiry =
@@ -157,7 +177,19 @@ public final class TestNode<S, M, A extends Application<S, M>> {
 
   /** Like {@link Node#forgotten}. */
   public List<Request<M>> forgotten() {
-    return running().commit(access -> SavedRequests.forgotten(access, world.codec));
+    return running().commit(access -> ForgottenLists.all(access, world.codec));
+  }
+
+  /** Like {@link Node#forgottenRequests}. */
+  public Stream<ForgottenRequest<M>> forgottenRequests() {
+    return ForgottenLists.requests(
+        from -> running().commit(access -> access.forgottenRequests(from)), world.codec);
+  }
+
+  /** Like {@link Node#forgottenReplies}. */
+  public Stream<ForgottenReply<M>> forgottenReplies() {
+    return ForgottenLists.replies(
+        from -> running().commit(access -> access.forgottenReplies(from)), world.codec);
   }
 
   /**
@@ -402,7 +434,7 @@ public final class TestNode<S, M, A extends Application<S, M>> {
   }
 
   /** Waits until the node can take a call. */
-  private VirtualDriver<S, M, A> running() {
+  VirtualDriver<S, M, A> running() {
     awaitResume();
     return alive();
   }

@@ -2,8 +2,8 @@ package cutline.testkit;
 
 import cutline.api.Application;
 import cutline.api.Context;
+import cutline.api.ForgottenRequest;
 import cutline.runtime.DueTime;
-import cutline.runtime.ReservedMaps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -173,7 +173,7 @@ final class Tracer<S, M> implements Application<S, M> {
     }
 
     void noteWrite(String entry, @Nullable Object value) {
-      if (!DueTime.isTimer(entry) && !ReservedMaps.isReserved(entry) && text.length() < MAX_TEXT) {
+      if (!DueTime.isTimer(entry) && text.length() < MAX_TEXT) {
         text.append(value == null ? ", removes " : ", sets ");
         int space = entry.indexOf(' ');
         text.append(entry, 0, space)
@@ -210,6 +210,14 @@ final class Tracer<S, M> implements Application<S, M> {
       context.request(service, key, request);
       if (note(Descriptions.kind(request) + " to " + service)) {
         text.append(", asks %s for %s as '%s'".formatted(service, Descriptions.text(request), key));
+      }
+    }
+
+    @Override
+    public void settle(ForgottenRequest<M> request, M answer) {
+      context.settle(request, answer);
+      if (note("settles with " + Descriptions.kind(answer))) {
+        text.append(", settles %s with %s".formatted(Descriptions.text(request.message()), Descriptions.text(answer)));
       }
     }
 

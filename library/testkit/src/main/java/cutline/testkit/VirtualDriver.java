@@ -13,7 +13,6 @@ import cutline.api.internal.Snapshots;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.Topology;
-import cutline.runtime.ClientRequest;
 import cutline.runtime.DueTime;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
@@ -43,9 +42,11 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Drives the runtime's {@link Engine} in virtual time, from one start until it crashes. */
@@ -110,7 +111,7 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
     } catch (Store.StoreException e) {
       throw world.fail("%s can't start: %s".formatted(name, e.getMessage()), e);
     }
-    snapshots = new Snapshots<>(this::start, world.codec, peers, () -> "" + ids.nextLong());
+    snapshots = new Snapshots<>(new Actions(), world.codec, peers, () -> "" + ids.nextLong());
     engine.onMail(this::wake);
     world.network.join(name, Endpoint.of(engine));
     wake();
@@ -243,11 +244,11 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
     });
   }
 
-  /** Commits a client's request. The result completes within a step, or at a crash. */
-  CompletableFuture<M> ask(String key, M message) {
+  /** Commits an action that arranges for a reply. That comes within a step, or at a crash. */
+  CompletableFuture<M> ask(BiConsumer<NodeAccess<S, M>, CompletableFuture<M>> action) {
     CompletableFuture<M> reply = new CompletableFuture<>();
     change(access -> {
-      access.accept(new ClientRequest(key), message, reply);
+      action.accept(access, reply);
       return true;
     });
     track(reply);
@@ -289,6 +290,20 @@ final class VirtualDriver<S, M, A extends Application<S, M>> {
                   return true;
                 })
             .exceptionally(result::completeExceptionally);
+  }
+
+  /** A snapshot may outlive this process, and then fetches its journal through the next one. */
+  private final class Actions implements Snapshots.Actions<S, M> {
+    @Override
+    public void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action) {
+      owner.driver().start(result, action);
+    }
+
+    @Override
+    public <T> T await(Supplier<CompletableFuture<T>> call) {
+      owner.running();
+      return world.await(call.get());
+    }
   }
 
   private final class Listener implements NodeListener<S, M> {

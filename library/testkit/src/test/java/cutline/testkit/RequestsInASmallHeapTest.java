@@ -1,26 +1,26 @@
 package cutline.testkit;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import cutline.api.Application;
 import cutline.api.Codec;
 import cutline.api.Context;
-import cutline.api.RefusedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replies and forgotten requests get a share of the heap, so this runs in a JVM with 128 MB. */
+/** A journal in memory, and a list of it, get a share of the heap, so this runs in a JVM with 128 MB. */
 @Tag("long")
 class RequestsInASmallHeapTest {
 
-  private static final String LARGE = "x".repeat(50_000);
+  private static final String LARGE = 
+      new Random(1).ints(50_000, 'a', 'z').mapToObj(Character::toString).collect(joining());
 
   static final class Echo implements Application<Integer, String> {
 
@@ -43,8 +43,7 @@ class RequestsInASmallHeapTest {
 
   static void main() {
     repliesAreLimitedUntilTheyExpire();
-    anIncompleteListIsRefused();
-    aRepeatedRequestNeedsNoRoomInAFullList();
+    aListThatIsTooLargeCanOnlyBeStreamed();
   }
 
   private static TestNode<Integer, String, Echo> add(TestSystem<Integer, String> system) {
@@ -56,44 +55,28 @@ class RequestsInASmallHeapTest {
     var node = add(system);
     assertThatThrownBy(
             () -> {
-              for (int key = 0; key < 1_000; key++) {
+              for (int key = 0; key < 2_000; key++) {
                 node.request("" + key, LARGE, Duration.ZERO).join();
               }
             })
-        .hasMessageContaining("fill a quarter of its heap");
+        .hasMessageContaining("fills a quarter of the heap");
     assertThat(node.request("0", LARGE, Duration.ZERO).join()).isEqualTo(LARGE);
-    system.advance(Duration.ofHours(27));
+    system.advance(Duration.ofDays(61));
     assertThat(node.request("new", "", Duration.ZERO).join()).isEmpty();
   }
 
-  private static void anIncompleteListIsRefused() {
-    assertThatThrownBy(forget(400, 0)::forgotten).hasMessageContaining("don't fit into an eighth");
-  }
-
-  private static void aRepeatedRequestNeedsNoRoomInAFullList() {
-    int most = (int) (Runtime.getRuntime().maxMemory() / 8 / LARGE.length()) + 1;
-    while (catchThrowableOfType(RefusedException.class, forget(most, 0)::forgotten) != null) {
-      most--;
-    }
-    assertThat(forget(most, 1).forgotten()).hasSize(most);
-  }
-
-  /** Makes requests, repeats the first ones after a snapshot, and undoes all of that. */
-  private static TestNode<Integer, String, Echo> forget(int requests, int repeats) {
+  private static void aListThatIsTooLargeCanOnlyBeStreamed() {
     var system = new TestSystem<>(Codec.json(Integer.class, String.class));
     var node = add(system);
     String before = node.snapshot().id();
-    for (int count : List.of(requests, repeats)) {
-      for (int i = 0; i < count; i++) {
-        String key = "" + i;
-        node.run((_, context) -> context.request("bank", key, LARGE));
-        system.deliver();
-      }
-      var _ = node.snapshot();
+    for (int i = 0; i < 400; i++) {
+      String key = "" + i;
+      node.run((_, context) -> context.request("bank", key, LARGE));
+      system.deliver();
     }
     node.restore(before);
-    node.restart();
-    return node;
+    assertThatThrownBy(node::forgotten).hasMessageContaining("don't fit into an eighth");
+    assertThat(node.forgottenRequests().count()).isEqualTo(400);
   }
 
   @Test

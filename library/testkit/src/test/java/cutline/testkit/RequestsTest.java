@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import cutline.api.Application;
 import cutline.api.Codec;
 import cutline.api.Context;
+import cutline.api.ForgottenReply;
+import cutline.api.ForgottenRequest;
 import cutline.api.GlobalSnapshot;
 import cutline.api.GlobalSnapshot.InFlight;
 import cutline.api.KeyReusedException;
@@ -15,6 +17,7 @@ import cutline.api.RefusedException;
 import cutline.api.Request;
 import cutline.runtime.RequestSettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -129,7 +132,7 @@ class RequestsTest {
     for (int i = 0; i < 2_500; i++) {
       ask("k" + i, "now");
     }
-    system.advance(Duration.ofHours(27));
+    system.advance(Duration.ofDays(61));
     for (int i = 0; i < 2_500; i++) {
       ask("k" + i, "now");
     }
@@ -212,7 +215,7 @@ class RequestsTest {
   }
 
   @Test
-  void aRestoreListsWhatItForgetsForTheRetention() {
+  void aRestoreListsWhatItForgetsUntilItIsMadeAgainOrSettled() {
     String empty = a.snapshot().id();
     ask("ann", "pay");
     failing.add("bob pay");
@@ -222,25 +225,69 @@ class RequestsTest {
     a.restart();
     assertThat(forgotten()).containsExactly("ann pay", "bob pay");
     ask("ann", "pay");
-    system.advance(Duration.ofHours(23));
-    assertThat(forgotten()).containsExactly("bob pay");
-    system.advance(Duration.ofHours(4));
+    system.advance(Duration.ofDays(100));
+    ForgottenRequest<String> bob = a.forgottenRequests().findAny().orElseThrow();
+    assertThat(bob.message()).isEqualTo("bob pay");
+    assertThat(bob.answer()).isNull();
+    a.run((_, context) -> context.settle(bob, "bob pay refunded"));
     assertThat(forgotten()).isEmpty();
+    assertThatThrownBy(() -> a.run((_, context) -> context.settle(bob, "twice")))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("made again, or settled");
+    attempts.clear();
+    assertThat(ask("bob", "pay")).isEqualTo("bob pay refunded");
+    assertThat(attempts).isEmpty();
   }
 
   @Test
-  void aSnapshotThatCouldNotListWhatItForgetsIsRefused() {
+  void aRestoreListsTheRepliesThatItForgets() {
+    String empty = a.snapshot().id();
+    ask("ann", "now");
+    ask("bob", "pay");
+    a.restore(empty);
+    assertThat(a.forgottenReplies())
+        .extracting(ForgottenReply::key, ForgottenReply::reply)
+        .containsExactly(tuple("ann", "reply 1"), tuple("bob", "bob pay done"));
+    assertThat(a.forgottenRequests()).map(ForgottenRequest::answer).containsExactly("bob pay done");
+    ask("ann", "now");
+    assertThat(a.forgottenReplies()).map(ForgottenReply::key).containsExactly("bob");
+  }
+
+  @Test
+  void aKeyAloneFindsItsReply() {
+    ask("k", "now");
+    assertThat(a.awaitReply("k", MINUTE).join()).isEqualTo("reply 1");
+    var _ = a.request("open", "never", MINUTE);
+    var waiting = a.awaitReply("open", MINUTE);
+    a.run((_, context) -> context.reply("open", "at last"));
+    assertThat(waiting.join()).isEqualTo("at last");
+    assertThatThrownBy(() -> a.awaitReply("unknown", MINUTE)).hasMessageContaining("no request");
+  }
+
+  @Test
+  void aLongKeyForAServiceStillGivesAShortId() {
+    String key = "k".repeat(200);
+    a.run((_, context) -> {
+      context.request("bank", key + "-charge", "same");
+      context.request("bank", key + "-refund", "same");
+    });
+    system.deliver();
+    assertThat(attempts).hasSize(2).doesNotHaveDuplicates().allMatch(id -> id.length() == 233);
+  }
+
+  @Test
+  void aRestoreListsTheRequestsToAServiceThatCameAndWent() {
     system = new TestSystem<>(CODEC);
     a = system.add("A", Desk::new);
     String before = a.snapshot().id();
     a.crash();
     a.service("bank", 1, MINUTE, this::bank).restart();
-    assertThatThrownBy(() -> a.restore(before)).hasMessageContaining("before A had a service");
     ask("ann", "pay");
     a.crash();
     a.settings = RequestSettings.defaults();
     a.restart();
-    assertThatThrownBy(() -> a.restore(before)).hasMessageContaining("before A had a service");
+    a.restore(before);
+    assertThat(forgotten()).containsExactly("ann pay");
   }
 
   /** Restores go backward and forward, so the history is a tree. */
@@ -313,6 +360,75 @@ class RequestsTest {
     assertThat(ask("k", "pay!")).isEqualTo("k pay! done");
     assertThat(new HashSet<>(attempts)).hasSize(1);
     assertThat(a.state()).isEqualTo(4);
+  }
+
+  private void startFrom(GlobalSnapshot<Integer, String> snapshot, Path directory)
+      throws IOException {
+    snapshot.save(directory.resolve("first"));
+    GlobalSnapshot.load(directory.resolve("first"), CODEC).save(directory.resolve("second"));
+    Instant now = system.now();
+    system = new TestSystem<>(CODEC);
+    a = add("A");
+    b = add("B");
+    system.startFrom(directory.resolve("second"), now);
+  }
+
+  @Test
+  void aNewSystemHasTheRepliesAndListsOfItsSnapshot(@TempDir Path directory) throws IOException {
+    String empty = a.snapshot().id();
+    List.of("lost", "settled").forEach(key -> ask(key, "pay"));
+    a.restore(empty);
+    var settled = a.forgottenRequests().toList().getLast();
+    a.run((_, context) -> context.settle(settled, "settled pay refunded"));
+    for (int i = 0; i < 1_500; i++) {
+      ask("k" + i, "now");
+    }
+    GlobalSnapshot<Integer, String> snapshot = b.snapshot();
+    ask("later", "now");
+    startFrom(snapshot, directory);
+    attempts.clear();
+    for (int i = 0; i < 1_500; i++) {
+      assertThat(ask("k" + i, "now")).isEqualTo("reply " + (i + 1));
+    }
+    assertThatThrownBy(() -> a.awaitReply("later", MINUTE)).isInstanceOf(RefusedException.class);
+    assertThat(a.forgottenRequests()).map(ForgottenRequest::answer).containsExactly("lost pay done");
+    assertThat(ask("settled", "pay")).isEqualTo("settled pay refunded");
+    assertThat(ask("lost", "pay")).isEqualTo("lost pay done");
+    assertThat(attempts).isEmpty();
+  }
+
+  @Test
+  void leavingRepliesOutTakesACall(@TempDir Path directory) throws IOException {
+    ask("old", "now");
+    system.advance(MINUTE);
+    Instant between = system.now();
+    ask("new", "now");
+    GlobalSnapshot<Integer, String> snapshot = b.snapshot();
+    a.crash();
+    assertThatThrownBy(() -> snapshot.save(directory.resolve("failed")))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("the replies that A keeps are unavailable");
+    snapshot.withoutJournal().save(directory.resolve("bare"));
+    a.restart();
+    startFrom(snapshot.withoutRepliesBefore(between), directory);
+    assertThat(ask("new", "now")).isEqualTo("reply 2");
+    assertThat(ask("old", "now")).isEqualTo("reply 3");
+  }
+
+  @Test
+  void damagedRepliesInAFileAreNoticed(@TempDir Path directory) throws IOException {
+    ask("k", "now");
+    Path file = directory.resolve("snapshot");
+    a.snapshot().save(file);
+    byte[] whole = Files.readAllBytes(file);
+    for (int i = 0; i < whole.length; i++) {
+      byte[] damaged = whole.clone();
+      damaged[i] ^= 4;
+      Files.write(file, damaged);
+      assertThatThrownBy(() -> GlobalSnapshot.load(file, CODEC))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining(file.toString());
+    }
   }
 
   @Test

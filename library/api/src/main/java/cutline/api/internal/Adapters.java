@@ -4,6 +4,7 @@ import cutline.api.Application;
 import cutline.api.BlockedChannel;
 import cutline.api.Codec;
 import cutline.api.Context;
+import cutline.api.ForgottenRequest;
 import cutline.api.KeyReusedException;
 import cutline.api.OutcomeUnknownException;
 import cutline.api.RefusedException;
@@ -198,6 +199,15 @@ public final class Adapters {
       public void request(String service, String key, M request) {
         try {
           sender.request(service, key, request);
+        } catch (EngineRefusedException e) {
+          throw toApi(e);
+        }
+      }
+
+      @Override
+      public void settle(ForgottenRequest<M> request, M answer) {
+        try {
+          sender.settle(request.number(), request.id(), answer);
         } catch (EngineRefusedException e) {
           throw toApi(e);
         }

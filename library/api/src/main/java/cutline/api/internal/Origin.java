@@ -48,13 +48,12 @@ public final class Origin {
     String full = SystemName.of(system, origin(content, inFile));
     String stored = StoredProcess.systemOf(store).orElse(null);
     if (stored == null) {
-      ProcessPart empty = ProcessPart.newBuilder().setProcess(name).build();
-      StoredProcess.create(store, full, ChannelOrder.FIFO, part.orElse(empty));
+      ProcessPart own = part.orElse(ProcessPart.newBuilder().setProcess(name).build());
+      StoredProcess.create(store, full, ChannelOrder.FIFO, own, JournalSections.read(file, own));
       return;
     }
     // Existing stores may have a digest of all initial members, which a process that has joined
-    // doesn't
-    // know.
+    // doesn't know.
     boolean isSame =
         part.isEmpty()
             ? stored.startsWith(SystemName.of(system, content.getSnapshot() + " ("))

@@ -3,46 +3,35 @@ package cutline.api.internal;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.api.Codec;
-import cutline.api.RefusedException;
 import cutline.api.Request;
 import cutline.runtime.ReservedMaps;
 import cutline.runtime.encoding.Untrusted;
-import cutline.runtime.node.NodeAccess;
+import cutline.runtime.journal.EntrySource;
+import cutline.runtime.node.StoredProcess;
+import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.SavedRequest;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and converts the {@link ReservedMaps}. Methods throw an {@link IllegalArgumentException}
- * for an entry that can't be decoded.
+ * What a snapshot has of one process's {@link ReservedMaps}. The unanswered requests are among its
+ * keyed state, and the rest is a stream from its journal. Only in a snapshot of version 0.2.0 is
+ * all of it among the keyed state.
+ *
+ * <p>Methods throw an {@link IllegalArgumentException} for an entry that can't be decoded.
  */
-public final class SavedRequests {
+final class SavedRequests {
 
   private SavedRequests() {}
-
-  /** See {@link cutline.api.Node#forgotten}. */
-  public static <M> List<Request<M>> forgotten(NodeAccess<?, M> access, Codec<?, M> codec) {
-    List<Request<M>> all = new ArrayList<>();
-    Map<String, SavedRequest> listed =
-        access.keyedState(ReservedMaps.FORGOTTEN, SavedRequest.class);
-    if (listed.containsKey(ReservedMaps.MORE_FORGOTTEN)) {
-      throw new RefusedException(
-          RefusedException.Reason.FAILED, ReservedMaps.whyUnlisted(access.name()));
-    }
-    listed.forEach((key, saved) -> {
-      String[] parts = key.split(" ", 2);
-      all.add(request(access.name(), parts[0], parts[1], saved, codec));
-    });
-    return oldestFirst(all);
-  }
 
   static <M> List<Request<M>> unanswered(String node, EncodedMaps maps, Codec<?, M> codec) {
     List<Request<M>> all = new ArrayList<>();
@@ -56,86 +45,89 @@ public final class SavedRequests {
                     request(node, service, key.substring(map.length() + 1), parse(bytes), codec)));
       }
     }
-    return oldestFirst(all);
+    return all.stream().sorted(Comparator.comparing(Request::time)).toList();
   }
 
   static boolean isUnanswered(String map) {
     return map.startsWith(ReservedMaps.SERVICE) || map.equals(ReservedMaps.CLIENTS);
   }
 
-  /**
-   * Each node has its own keys, so an heir may inherit one that it already knows. That is harmless
-   * only if both have given the same reply to the same message. Otherwise, a client could get
-   * another's reply, or an answer could be missing.
-   */
-  static void requireNoClash(String leaving, EncodedMaps theirs, String heir, EncodedMaps own) {
-    Map<String, SavedRequest> known = byKey(own);
-    byKey(theirs)
-        .forEach((key, inherited) -> {
-          SavedRequest other = known.get(key);
-          if (other != null
-              && (other.getEndedAt() == 0
-                  || inherited.getEndedAt() == 0
-                  || !other.getHash().equals(inherited.getHash())
-                  || !other.getMessage().equals(inherited.getMessage()))) {
-            throw new IllegalArgumentException(
-                ("%s and %s both have the request '%s': choose another heir, or take a snapshot"
-                        + " after it has been answered and its reply has expired")
-                    .formatted(leaving, heir, Untrusted.line(key.strip())));
+  private static <M> Request<M> request(
+      String node, @Nullable String service, String id, SavedRequest saved, Codec<?, M> codec) {
+    Instant time = Instant.EPOCH.plusNanos(saved.getMadeAt());
+    return new Request<>(node, service, id, message(id, saved.getMessage(), codec), time);
+  }
+
+  /** Returns the reserved entries of the keyed state, followed by the journal's. */
+  static EntrySource all(EncodedMaps maps, EntrySource journal) {
+    return visitor -> {
+      maps.names().stream()
+          .filter(ReservedMaps::isReserved)
+          .forEach(map ->
+              maps.entries(map).forEach((key, value) -> visitor.accept(entry(key, value))));
+      journal.forEach(visitor);
+    };
+  }
+
+  /** Changes the reserved entries. {@code keeps} says which of them stay. */
+  static EncodedMaps edit(
+      EncodedMaps maps, Predicate<KeyedEntry> keeps, UnaryOperator<KeyedEntry> change) {
+    EncodedMaps edited = maps;
+    for (String map : maps.names()) {
+      if (ReservedMaps.isReserved(map)) {
+        SortedMap<String, ByteString> entries = new TreeMap<>();
+        maps.entries(map)
+            .forEach((key, value) -> {
+              if (keeps.test(entry(key, value))) {
+                entries.put(key, change.apply(entry(key, value)).getValue());
+              }
+            });
+        edited = edited.with(map, entries);
+      }
+    }
+    return edited;
+  }
+
+  /** Like the other {@code edit}, but only when the result is read. */
+  static EntrySource edit(
+      EntrySource journal, Predicate<KeyedEntry> keeps, UnaryOperator<KeyedEntry> change) {
+    return visitor ->
+        journal.forEach(entry -> {
+          if (keeps.test(entry)) {
+            visitor.accept(change.apply(entry));
           }
         });
   }
 
-  /** Returns the requests and replies, each under its service, if any, a space and its key. */
-  private static Map<String, SavedRequest> byKey(EncodedMaps maps) {
-    Map<String, SavedRequest> all = new TreeMap<>();
-    for (String map : maps.names()) {
-      if (isUnanswered(map) || map.equals(ReservedMaps.REPLIES)) {
-        int start =
-            map.startsWith(ReservedMaps.SERVICE) ? ReservedMaps.SERVICE.length() : map.length();
-        maps.entries(map).forEach((key, bytes) -> all.put(key.substring(start), parse(bytes)));
-      }
-    }
-    return all;
+  static boolean isInJournal(KeyedEntry entry) {
+    return ReservedMaps.JOURNAL.contains(entry.getKey().split(" ", 2)[0]);
   }
 
-  private static <M> List<Request<M>> oldestFirst(List<Request<M>> requests) {
-    return requests.stream().sorted(Comparator.comparing(Request::time)).toList();
-  }
-
-  private static <M> Request<M> request(
-      String node, @Nullable String service, String id, SavedRequest saved, Codec<?, M> codec) {
-    Instant time = Instant.EPOCH.plusNanos(saved.getMadeAt());
-    return new Request<>(node, service, id, message(id, saved, codec), time);
+  static boolean isReplyBefore(KeyedEntry entry, Instant time) {
+    return entry.getKey().startsWith(ReservedMaps.REPLIES + " ")
+        && parse(entry.getValue()).getEndedAt() < Adapters.nanos(time);
   }
 
   /**
-   * Converts all requests and replies. The hash of a client's request is dropped, because a repeat
-   * would now have another. The ids stay, because the services may have seen them.
+   * Converts a request, an answer or a reply. The hash of a client's request is dropped, because a
+   * repeat would now have another. The ids stay, because the services may have seen them.
    */
-  static <M> EncodedMaps convert(EncodedMaps maps, Codec<?, M> codec, Function<M, byte[]> encoder) {
-    EncodedMaps converted = maps;
-    for (String map : maps.names()) {
-      if (ReservedMaps.isReserved(map)) {
-        SortedMap<String, ByteString> entries = maps.entries(map);
-        entries.replaceAll((key, bytes) -> {
-          SavedRequest saved = parse(bytes);
-          M message = message(key.substring(map.length() + 1), saved, codec);
-          return saved.toBuilder()
-              .clearHash()
-              .setMessage(ByteString.copyFrom(ReservedMaps.requireFit(encoder.apply(message))))
-              .build()
-              .toByteString();
-        });
-        converted = converted.with(map, entries);
-      }
-    }
-    return converted;
+  static <M> KeyedEntry convert(KeyedEntry entry, Codec<?, M> codec, Function<M, byte[]> encoder) {
+    String[] key = entry.getKey().split(" ", 2);
+    SavedRequest saved = parse(entry.getValue());
+    byte[] message = encoder.apply(message(key[key.length - 1], saved.getMessage(), codec));
+    SavedRequest converted =
+        saved.toBuilder().clearHash().setMessage(StoredProcess.message(message)).build();
+    return entry(entry.getKey(), converted.toByteString());
   }
 
-  private static <M> M message(String id, SavedRequest saved, Codec<?, M> codec) {
+  private static KeyedEntry entry(String key, ByteString value) {
+    return KeyedEntry.newBuilder().setKey(key).setValue(value).build();
+  }
+
+  static <M> M message(String id, ByteString encoded, Codec<?, M> codec) {
     try {
-      return codec.decodeMessage(saved.getMessage().toByteArray());
+      return codec.decodeMessage(encoded.toByteArray());
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "the request or reply '%s' can't be read: %s"
@@ -144,7 +136,7 @@ public final class SavedRequests {
     }
   }
 
-  private static SavedRequest parse(ByteString bytes) {
+  static SavedRequest parse(ByteString bytes) {
     try {
       return SavedRequest.parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {

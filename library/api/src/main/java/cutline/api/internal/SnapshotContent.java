@@ -10,6 +10,7 @@ import cutline.runtime.DueTime;
 import cutline.runtime.ReservedMaps;
 import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.journal.EntrySource;
 import cutline.runtime.listener.TaggedId;
 import cutline.runtime.node.CheckedCodec;
 import cutline.runtime.node.StoredProcess;
@@ -34,6 +35,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** The only implementation of {@link GlobalSnapshot}. */
 public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
@@ -51,13 +54,17 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
    */
   private final SortedMap<String, EncodedMaps> expected;
 
+  /** The journals of the processes that have one. They stay in the nodes, or in the file. */
+  private final Map<String, EntrySource> journals;
+
   SnapshotContent(
       TaggedId id,
       Codec<S, M> codec,
       SortedMap<String, S> states,
       SortedMap<Channel, List<M>> channels,
-      SortedMap<String, EncodedMaps> entries) {
-    this(id, codec, states, channels, entries, entries);
+      SortedMap<String, EncodedMaps> entries,
+      Map<String, EntrySource> journals) {
+    this(id, codec, states, channels, entries, entries, journals);
   }
 
   private SnapshotContent(
@@ -66,7 +73,8 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
       SortedMap<String, S> states,
       SortedMap<Channel, List<M>> channels,
       SortedMap<String, EncodedMaps> entries,
-      SortedMap<String, EncodedMaps> expected) {
+      SortedMap<String, EncodedMaps> expected,
+      Map<String, EntrySource> journals) {
     this.id = id;
     this.codec = codec;
     this.states = Collections.unmodifiableSortedMap(states);
@@ -75,6 +83,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     this.channels = Collections.unmodifiableSortedMap(copies);
     this.entries = entries;
     this.expected = expected;
+    this.journals = journals;
   }
 
   @Override
@@ -179,7 +188,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     SortedMap<String, EncodedMaps> all = new TreeMap<>(entries);
     all.putIfAbsent(process, new EncodedMaps(process, ByteString.EMPTY));
     all.computeIfPresent(process, (_, maps) -> maps.with(name, own));
-    return new SnapshotContent<>(id, codec, states, channels, all, expected);
+    return new SnapshotContent<>(id, codec, states, channels, all, expected, journals);
   }
 
   @Override
@@ -191,7 +200,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
       throw new IllegalArgumentException(
           "%s and %s must both be in %s".formatted(leaving, heir, states.keySet()));
     }
-    SavedRequests.requireNoClash(leaving, mapsOf(leaving), heir, mapsOf(heir));
+    KeyClashes.requireNone(leaving, requestsOf(leaving), heir, requestsOf(heir));
     SortedMap<String, ByteString> inherited = mapsOf(heir).entries();
     for (Map.Entry<String, ByteString> entry : mapsOf(leaving).entries().entrySet()) {
       if (inherited.putIfAbsent(entry.getKey(), entry.getValue()) != null
@@ -226,7 +235,46 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
                 new Channel(renamed.apply(old.from()), renamed.apply(old.to())),
                 _ -> new ArrayList<>())
             .addAll(messages));
-    return new SnapshotContent<>(id, codec, newStates, newChannels, newEntries, newExpected);
+    return new SnapshotContent<>(
+        id, codec, newStates, newChannels, newEntries, newExpected, journalsWithout(leaving, heir));
+  }
+
+  private EntrySource requestsOf(String process) {
+    return SavedRequests.all(mapsOf(process), journals.getOrDefault(process, EntrySource.EMPTY));
+  }
+
+  private Map<String, EntrySource> journalsWithout(String leaving, String heir) {
+    Map<String, EntrySource> remaining = new TreeMap<>(journals);
+    EntrySource inherited = remaining.remove(leaving);
+    if (inherited != null) {
+      remaining.merge(
+          heir,
+          inherited,
+          (own, _) ->
+              visitor -> {
+                own.forEach(visitor);
+                inherited.forEach(visitor);
+              });
+    }
+    return remaining;
+  }
+
+  @Override
+  public GlobalSnapshot<S, M> withoutRepliesBefore(Instant time) {
+    return keeping(entry -> !SavedRequests.isReplyBefore(entry, time), journals);
+  }
+
+  @Override
+  public GlobalSnapshot<S, M> withoutJournal() {
+    return keeping(entry -> !SavedRequests.isInJournal(entry), Map.of());
+  }
+
+  private GlobalSnapshot<S, M> keeping(Predicate<KeyedEntry> keeps, Map<String, EntrySource> kept) {
+    SortedMap<String, EncodedMaps> newEntries = new TreeMap<>(entries);
+    newEntries.replaceAll((_, maps) -> SavedRequests.edit(maps, keeps, entry -> entry));
+    Map<String, EntrySource> newJournals = new TreeMap<>(kept);
+    newJournals.replaceAll((_, journal) -> SavedRequests.edit(journal, keeps, entry -> entry));
+    return new SnapshotContent<>(id, codec, states, channels, newEntries, expected, newJournals);
   }
 
   private static String describe(String entry) {
@@ -253,7 +301,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     Set<String> keys = new HashSet<>();
     mapsOf(process).forEachKey(keys::add);
     before.forEachKey(key -> {
-      if (!keys.contains(key)) {
+      if (!keys.contains(key) && !ReservedMaps.isReserved(key)) {
         throw new IllegalStateException(
             ("messages to %s are in flight, or it has unanswered requests, but it would lack the %s: stop your own work,"
                     + " repeat the snapshot until inFlight() and unanswered() are empty, and edit that one")
@@ -270,11 +318,22 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
     SortedMap<Channel, List<N>> newChannels = new TreeMap<>();
     channels.forEach((channel, messages) ->
         newChannels.put(channel, messages.stream().map(newMessage).toList()));
-    MessageCodec<T, N> checked = new CheckedCodec<>(Adapters.toRuntime(newCodec));
     SortedMap<String, EncodedMaps> newEntries = new TreeMap<>(entries);
-    newEntries.replaceAll((process, maps) ->
-        SavedRequests.convert(maps, codec, newMessage.andThen(checked::encodeMessage)));
-    return new SnapshotContent<>(id, newCodec, newStates, newChannels, newEntries, expected);
+    newEntries.replaceAll(
+        (_, maps) -> SavedRequests.edit(maps, _ -> true, converter(newCodec, newMessage)));
+    Map<String, EntrySource> newJournals = new TreeMap<>(journals);
+    newJournals.replaceAll((_, journal) ->
+        visitor ->
+            SavedRequests.edit(journal, _ -> true, converter(newCodec, newMessage))
+                .forEach(visitor));
+    return new SnapshotContent<>(
+        id, newCodec, newStates, newChannels, newEntries, expected, newJournals);
+  }
+
+  /** The result is for one thread. */
+  private <N> UnaryOperator<KeyedEntry> converter(Codec<?, N> newCodec, Function<M, N> newMessage) {
+    MessageCodec<?, N> checked = new CheckedCodec<>(Adapters.toRuntime(newCodec));
+    return entry -> SavedRequests.convert(entry, codec, newMessage.andThen(checked::encodeMessage));
   }
 
   @Override
@@ -290,7 +349,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
         part.setLocal(encode(process, state));
       }
     });
-    SnapshotFiles.write(file, content.build());
+    SnapshotFiles.write(file, content.build(), journals);
   }
 
   private LocalSnapshot encode(String process, S state) {
@@ -309,16 +368,24 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
 
   /** See {@link GlobalSnapshot#load}. */
   public static <S, M> GlobalSnapshot<S, M> load(Path file, Codec<S, M> codec) throws IOException {
-    return decode(file, SnapshotFiles.read(file), codec);
+    SnapshotContent<S, M> snapshot = decode(file, SnapshotFiles.read(file), codec);
+    for (EntrySource journal : snapshot.journals.values()) {
+      journal.forEach(_ -> {}); // Finds damage now, and not only when the file is needed.
+    }
+    return snapshot;
   }
 
-  static <S, M> GlobalSnapshot<S, M> decode(Path file, SnapshotFile content, Codec<S, M> codec)
+  static <S, M> SnapshotContent<S, M> decode(Path file, SnapshotFile content, Codec<S, M> codec)
       throws IOException {
     SortedMap<String, S> states = new TreeMap<>();
     SortedMap<Channel, List<M>> channels = new TreeMap<>();
     SortedMap<String, EncodedMaps> entries = new TreeMap<>();
+    Map<String, EntrySource> journals = new TreeMap<>();
     try {
       for (ProcessPart part : content.getPartsList()) {
+        if (part.hasJournal()) {
+          journals.put(part.getProcess(), JournalSections.read(file, part));
+        }
         if (part.hasLocal()) {
           states.put(
               part.getProcess(), codec.decodeState(part.getLocal().getState().toByteArray()));
@@ -333,7 +400,7 @@ public final class SnapshotContent<S, M> implements GlobalSnapshot<S, M> {
         }
       }
       TaggedId id = new TaggedId(content.getTag(), SnapshotId.parse(content.getSnapshot()));
-      return new SnapshotContent<>(id, codec, states, channels, entries);
+      return new SnapshotContent<>(id, codec, states, channels, entries, journals);
     } catch (IOException | IllegalArgumentException e) {
       throw new IOException(
           ("%s can't be read with this codec (%s): load it with the codec that saved it, and use"

@@ -1,19 +1,23 @@
 package cutline.api.internal;
 
-import com.google.protobuf.ByteString;
 import cutline.api.Codec;
 import cutline.api.GlobalSnapshot;
 import cutline.api.Node;
+import cutline.api.OutcomeUnknownException;
 import cutline.api.RefusedException;
 import cutline.api.RefusedException.Reason;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.SnapshotStatus;
+import cutline.runtime.journal.EntrySource;
 import cutline.runtime.listener.DecidedSnapshot;
 import cutline.runtime.listener.NodeListener;
 import cutline.runtime.listener.TaggedId;
 import cutline.runtime.node.NodeAccess;
+import cutline.runtime.wire.KeyedEntries;
+import cutline.runtime.wire.KeyedPiece;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +39,9 @@ public final class Snapshots<S, M> {
 
     /** Runs an action on the node's thread. If it throws an exception, {@code result} fails. */
     void start(CompletableFuture<?> result, Consumer<NodeAccess<S, M>> action);
+
+    /** Makes a call that changes nothing, and returns its result, or throws its exception. */
+    <T> T await(Supplier<CompletableFuture<T>> call);
 
     /** Fails an overdue call, because the node can't while it hangs or waits for its store. */
     default void failIfStuck(CompletableFuture<?> result, Duration timeout) {}
@@ -95,15 +102,54 @@ public final class Snapshots<S, M> {
       DecidedSnapshot<S, M> decided, Duration timeout) {
     SnapshotResult<S, M> result = decided.snapshot();
     SnapshotId id = Objects.requireNonNull(result.id());
-    CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
+    CompletableFuture<SortedMap<String, KeyedPiece>> fetched = new CompletableFuture<>();
     actions.start(fetched, access -> access.fetchKeyedState(id, timeout, fetched));
     actions.failIfStuck(fetched, timeout);
-    return fetched.thenApply(keyed -> {
+    return fetched.thenApply(pieces -> {
       SortedMap<String, EncodedMaps> maps = new TreeMap<>();
-      keyed.forEach((process, bytes) -> maps.put(process, new EncodedMaps(process, bytes)));
-      return new SnapshotContent<>(
-          new TaggedId(decided.tag(), id), codec, result.states(), result.channels(), maps);
+      Map<String, EntrySource> journals = new TreeMap<>();
+      pieces.forEach((process, piece) -> {
+        maps.put(process, new EncodedMaps(process, piece.getEntries()));
+        if (!piece.getContinuesAfter().isEmpty()) {
+          journals.put(process, journal(id, process, piece.getContinuesAfter(), timeout));
+        }
+      });
+      TaggedId tagged = new TaggedId(decided.tag(), id);
+      return new SnapshotContent<>(tagged, codec, result.states(), result.channels(), maps, journals);
     });
+  }
+
+  /** Returns a process's journal, which is fetched a few pieces at a time whenever it is read. */
+  private EntrySource journal(SnapshotId id, String process, String start, Duration timeout) {
+    return visitor -> {
+      for (String cursor = start; !cursor.isEmpty(); ) {
+        KeyedPiece piece = fetchJournal(id, process, cursor, timeout);
+        KeyedEntries.parseFrom(piece.getEntries()).getEntriesList().forEach(visitor);
+        cursor = piece.getContinuesAfter();
+      }
+    };
+  }
+
+  /** A node fetches each snapshot for only one caller at a time. */
+  private synchronized KeyedPiece fetchJournal(
+      SnapshotId id, String process, String cursor, Duration timeout) throws IOException {
+    try {
+      SortedMap<String, KeyedPiece> pieces =
+          actions.await(() -> {
+            CompletableFuture<SortedMap<String, KeyedPiece>> fetched = new CompletableFuture<>();
+            actions.start(
+                fetched, access -> access.fetch(id, Map.of(process, cursor), timeout, fetched));
+            actions.failIfStuck(fetched, timeout);
+            return fetched;
+          });
+      return Objects.requireNonNull(pieces.get(process));
+    } catch (RefusedException | OutcomeUnknownException e) {
+      throw new IOException(
+          ("the replies that %s keeps are unavailable (%s): save the snapshot while the nodes are"
+                  + " running, or leave them out with withoutJournal()")
+              .formatted(process, e.getMessage()),
+          e);
+    }
   }
 
   /** See {@link Node#restore}. */

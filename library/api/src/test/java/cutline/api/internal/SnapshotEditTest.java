@@ -37,7 +37,7 @@ class SnapshotEditTest {
         local.addChannelsBuilder().setFrom("C").addMessages(one);
       }
     }
-    SnapshotFiles.write(directory.resolve("saved"), file.build());
+    SnapshotFiles.write(directory.resolve("saved"), file.build(), Map.of());
     var snapshot = GlobalSnapshot.load(directory.resolve("saved"), CODEC);
     for (String process : snapshot.states().keySet()) {
       snapshot = withKeys(snapshot, process, process).withTimers(process, Map.of(process, DUE));

@@ -4,6 +4,7 @@ import static cutline.runtime.time.Deadlines.AT_ONCE;
 import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.runtime.EngineService;
+import cutline.runtime.journal.Ids;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Decides when one service's unanswered requests are attempted. Each is new, running, pausing after
- * a failure, or ready for a retry that the {@link RetryBudget} must allow. All of this is only in
+ * a failure, ready for a retry that the {@link RetryBudget} must allow, or parked. All of this is only in
  * memory: after a start or a restore, every request is new.
  */
 final class AttemptQueue {
@@ -27,6 +28,10 @@ final class AttemptQueue {
   /** A committed request without an answer. These are compared by identity. */
   static final class Outstanding {
     final String id;
+
+    /** Its number in the journal. */
+    final long making;
+
     final long madeAt;
     int failures;
 
@@ -35,8 +40,9 @@ final class AttemptQueue {
 
     Runnable interrupt = () -> {};
 
-    Outstanding(String id, long madeAt) {
+    Outstanding(String id, long making, long madeAt) {
       this.id = id;
+      this.making = making;
       this.madeAt = madeAt;
     }
   }
@@ -80,9 +86,8 @@ final class AttemptQueue {
     budget = new RetryBudget(limit);
   }
 
-  void add(String id, long madeAt) {
-    Outstanding request = new Outstanding(id, madeAt);
-    all.put(id, request);
+  void add(Outstanding request) {
+    all.put(request.id, request);
     fresh.add(request);
   }
 
@@ -163,7 +168,7 @@ final class AttemptQueue {
       budget.retryEnded(/* hasSucceeded= */ false);
     }
     long pause = Math.min(MAX_PAUSE, FIRST_PAUSE << Math.min(request.failures++, 16));
-    request.dueAt = now + pause - RequestCodec.number(request.id) % (pause / 2);
+    request.dueAt = now + pause - Ids.number(request.id) % (pause / 2);
     pausing.add(request);
     return true;
   }
@@ -171,16 +176,25 @@ final class AttemptQueue {
   /** Any attempt may answer, even one that has timed out, so the request needn't be running. */
   void answered(Outstanding request) {
     all.remove(request.id);
-    pausing.remove(request);
-    ready.remove(request);
+    var _ = park(request);
+  }
+
+  /**
+   * Ends a request's attempts, because the service has answered, but leaves it unanswered. Returns
+   * whether it had any.
+   */
+  boolean park(Outstanding request) {
+    boolean wasWaiting = pausing.remove(request) | ready.remove(request);
     readyByFailures.remove(request);
-    if (running.remove(request) && request.failures > 0) {
+    boolean wasRunning = running.remove(request);
+    if (wasRunning && request.failures > 0) {
       request.interrupt.run(); // The answer may be an earlier attempt's.
       budget.retryEnded(/* hasSucceeded= */ true);
     }
     if (budget.answered(/* hadFailed= */ request.failures > 0)) {
       endPauses(NEVER); // The outage is over, so nothing needs to wait any longer.
     }
+    return wasWaiting || wasRunning;
   }
 
   void interruptAll() {

@@ -5,14 +5,15 @@ import static cutline.runtime.time.Deadlines.NEVER;
 import com.google.protobuf.ByteString;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.EngineRefusedException.Kind;
-import cutline.runtime.ReservedMaps;
 import cutline.runtime.RestoredException;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.MessageCodec;
-import cutline.runtime.keyed.KeyedMaps;
-import cutline.runtime.keyed.RequestEntries;
+import cutline.runtime.journal.Journal;
+import cutline.runtime.journal.OpenRequests;
+import cutline.runtime.journal.Replies;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.wire.SavedRequest;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,15 +23,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Gives each client's key one reply. Requests and replies are in the {@link ReservedMaps}, so they
- * are part of the current transaction. The callers who wait are only in memory, and change only
- * after a commit, so a failed call leaves nothing behind.
+ * Gives each client's key one reply. Requests and replies are in the {@link Journal}, so they are
+ * part of the current transaction. The callers who wait are only in memory, and change only after a
+ * commit, so a failed call leaves nothing behind.
  */
 public final class ClientRequests<M> {
 
   private static final int MAX_CALLERS_PER_KEY = 100;
 
-  /** The most heap that requests and replies may take before new keys are refused. */
+  /** The most heap that unanswered requests may take before new keys are refused. */
   private static final long MAX_HEAP = Runtime.getRuntime().maxMemory() / 4;
 
   /** A caller that gives up removes itself, on its own thread, so that it takes no more heap. */
@@ -48,57 +49,84 @@ public final class ClientRequests<M> {
   private final NodeContext<?, M> context;
   private final UserCode<?, M> userCode;
   private final MessageCodec<?, M> codec;
-  private final RequestEntries stored;
-  private final Map<String, SavedRequest> requests;
-  private final Map<String, SavedRequest> replies;
+  private final Journal journal;
+  private final OpenRequests requests;
 
   /** The committed requests that have no reply, by key and oldest first. */
   private final SequencedMap<String, Unanswered<M>> unanswered = new LinkedHashMap<>();
 
-  ClientRequests(
-      NodeContext<?, M> context, UserCode<?, M> userCode, RequestEntries stored, KeyedMaps maps) {
+  ClientRequests(NodeContext<?, M> context, UserCode<?, M> userCode, Journal journal) {
     this.context = context;
     this.userCode = userCode;
     this.codec = userCode.codec();
-    this.stored = stored;
-    this.requests = maps.map(ReservedMaps.CLIENTS, SavedRequest.class);
-    this.replies = maps.map(ReservedMaps.REPLIES, SavedRequest.class);
+    this.journal = journal;
+    this.requests = journal.clients();
   }
 
-  /** Finds the unanswered requests. Call this once a restore has finished. */
+  /** Finds the unanswered requests. */
   void load() {
-    stored
-        .times(ReservedMaps.CLIENTS)
-        .forEach((key, madeAt) -> unanswered.put(key, new Unanswered<>(madeAt)));
+    List<Map.Entry<String, Long>> all = new ArrayList<>();
+    requests.forEach((key, request) -> all.add(Map.entry(key, request.getMadeAt())));
+    all.sort(Map.Entry.comparingByValue());
+    all.forEach(each -> unanswered.put(each.getKey(), new Unanswered<>(each.getValue())));
   }
 
   /** Arranges that the caller gets the key's reply, and returns whether the key is new. */
   boolean accept(String key, M request, CompletableFuture<M> caller) {
-    ByteString encoded = RequestCodec.encode(codec, request);
+    ByteString encoded = RequestCodec.encodeIncoming(codec, request);
     ByteString hash = ByteString.copyFrom(RequestCodec.hash(codec, "", key, request));
-    SavedRequest reply = replies.get(key);
-    SavedRequest first = reply == null ? requests.get(key) : reply;
-    if (first != null && !first.getHash().isEmpty() && !first.getHash().equals(hash)) {
-      throw new EngineRefusedException(
-          Kind.KEY_REUSED,
-          "the key '%s' came with another message first, and that request stands: use a new key"
-              .formatted(key));
-    } else if (reply != null) {
-      M decoded = decode(key, reply);
-      context.afterCommit(() -> caller.complete(decoded));
+    if (join(key, hash, caller)) {
       return false;
     }
+    requireRoomForKey();
     long now = userCode.time(context.step().now());
-    if (first == null) {
-      requireRoomForKey();
-      requests.put(
-          key, SavedRequest.newBuilder().setMessage(encoded).setHash(hash).setMadeAt(now).build());
-    } else {
-      requireRoomForCaller(key);
+    requests.set(
+        key, SavedRequest.newBuilder().setMessage(encoded).setHash(hash).setMadeAt(now).build());
+    await(key, now, caller);
+    return true;
+  }
+
+  /** Like {@link #accept}, for a key that must be known, whatever its message was. */
+  public void awaitReply(String key, CompletableFuture<M> caller) {
+    RequestCodec.requireClientKey(key);
+    if (!join(key, ByteString.EMPTY, caller)) {
+      throw new EngineRefusedException(
+          Kind.NOT_FOUND, "%s has no request with the key '%s'".formatted(context.name(), key));
     }
+  }
+
+  /** If the key is known, arranges that the caller gets its reply, and returns {@code true}. */
+  private boolean join(String key, ByteString hash, CompletableFuture<M> caller) {
+    SavedRequest open = requests.get(key);
+    if (open != null) {
+      requireSameRequest(key, open.getHash(), hash);
+      requireRoomForCaller(key);
+      await(key, open.getMadeAt(), caller);
+      return true;
+    }
+    Replies.Reply reply = journal.replies().find(key);
+    if (reply != null) {
+      requireSameRequest(key, reply.hash(), hash);
+      M decoded = decode(key, reply.message());
+      context.afterCommit(() -> caller.complete(decoded));
+    }
+    return reply != null;
+  }
+
+  /** An empty hash stands for any message. */
+  private static void requireSameRequest(String key, ByteString first, ByteString repeat) {
+    if (!first.isEmpty() && !repeat.isEmpty() && !first.equals(repeat)) {
+      throw new EngineRefusedException(
+          Kind.KEY_REUSED,
+          ("the key '%s' came with another message first, and that request stands: call awaitReply"
+                  + " to learn its outcome")
+              .formatted(key));
+    }
+  }
+
+  private void await(String key, long madeAt, CompletableFuture<M> caller) {
     context.afterCommit(
-        () -> unanswered.computeIfAbsent(key, _ -> new Unanswered<>(now)).add(caller));
-    return first == null;
+        () -> unanswered.computeIfAbsent(key, _ -> new Unanswered<>(madeAt)).add(caller));
   }
 
   private void requireRoomForKey() {
@@ -107,13 +135,13 @@ public final class ClientRequests<M> {
           Kind.BUSY,
           "%s has %,d requests without a reply (the maximum): try again later"
               .formatted(context.name(), requests.size()));
-    } else if (stored.heap(ReservedMaps.CLIENTS) + stored.heap(ReservedMaps.REPLIES) > MAX_HEAP) {
+    } else if (requests.bytes() > MAX_HEAP) {
       throw new EngineRefusedException(
           Kind.BUSY,
-          ("the requests and %,d replies that %s keeps fill a quarter of its heap: give it a larger"
-                  + " heap (-Xmx), or shorten keepReplies")
-              .formatted(replies.size(), context.name()));
+          "the %,d requests that %s hasn't answered fill a quarter of its heap: try again later"
+              .formatted(requests.size(), context.name()));
     }
+    journal.requireRoom(context.name());
   }
 
   private void requireRoomForCaller(String key) {
@@ -133,24 +161,18 @@ public final class ClientRequests<M> {
     if (request == null) {
       return;
     }
-    SavedRequest first =
-        SavedRequest.newBuilder()
-            .setMessage(encoded)
-            .setHash(request.getHash())
-            .setEndedAt(userCode.time(context.step().now()))
-            .build();
-    M decoded = decode(key, first); // A copy, because the application may still modify its own.
-    requests.remove(key);
-    replies.put(key, first);
+    M decoded = decode(key, encoded); // A copy, because the application may still modify its own.
+    requests.set(key, null);
+    journal.replies().add(key, request.getHash(), encoded, userCode.time(context.step().now()));
     context.afterCommit(() ->
         Objects.requireNonNull(unanswered.remove(key))
             .callers()
             .forEach(caller -> caller.complete(decoded)));
   }
 
-  private M decode(String key, SavedRequest reply) {
+  private M decode(String key, ByteString reply) {
     try {
-      return codec.decodeMessage(reply.getMessage().toByteArray());
+      return codec.decodeMessage(reply.toByteArray());
     } catch (MalformedException e) {
       throw new IllegalStateException(
           "the reply to '%s' can't be read (%s): use the version that wrote it"

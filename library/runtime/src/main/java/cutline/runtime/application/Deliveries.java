@@ -426,11 +426,15 @@ public final class Deliveries<M> {
     }
   }
 
+  /** Returns a message that is blocked, undecoded. */
+  ArrivedMessage<M> blocked(String id) {
+    return queue(senderOf(id)).element().arrival();
+  }
+
   /** Deletes a message that is blocked. */
-  public void drop(String id) {
-    String from = senderOf(id);
-    poison.drop(queue(from).element().arrival());
-    removeFirst(from);
+  void drop(String id) {
+    poison.drop(blocked(id));
+    removeFirst(senderOf(id));
   }
 
   /**

@@ -44,6 +44,11 @@ final class FlowControl {
     deliveringFrom = sender;
   }
 
+  /** Returns whether the application is handling a message, so that nothing may be refused. */
+  boolean isFollowUp() {
+    return deliveringFrom != null;
+  }
+
   void admit(Peer peer) {
     boolean isUnderPressure = peer.pressure().distance(context.step().now()) > 0;
     if (!passesBack(isUnderPressure ? peer.pressure() : null)) {

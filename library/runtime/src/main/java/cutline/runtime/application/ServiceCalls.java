@@ -6,44 +6,56 @@ import static cutline.runtime.time.Deadlines.NEVER;
 import com.google.protobuf.ByteString;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.EngineService;
-import cutline.runtime.ReservedMaps;
 import cutline.runtime.application.AttemptQueue.Outstanding;
 import cutline.runtime.encoding.MalformedException;
-import cutline.runtime.keyed.KeyedMaps;
-import cutline.runtime.keyed.RequestEntries;
+import cutline.runtime.journal.Ids;
+import cutline.runtime.journal.Journal;
+import cutline.runtime.journal.Makings;
+import cutline.runtime.journal.OpenRequests;
+import cutline.runtime.listener.Warning;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.process.Turn;
 import cutline.runtime.wire.SavedRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls one service until it has answered each request. A request is in the {@link ReservedMaps}
- * from the transaction that makes it until the commit in which its answer becomes a message from
- * the service. So every snapshot has exactly one of the request, the message, or its effect.
+ * Calls one service until it has answered each request, unless the {@link Journal} has the answer.
+ * A request is open from the transaction that makes it until the commit in which its answer becomes
+ * a message from the service. So every snapshot has exactly one of the request, the message, or its
+ * effect.
  */
 final class ServiceCalls<M> {
 
-  private record Answer(Outstanding request, ByteString bytes) {}
+  /** {@code bytes} is {@code null} for an answer that is in the journal. */
+  private record Answer(Outstanding request, @Nullable ByteString bytes) {}
 
   private final NodeContext<?, M> context;
   private final UserCode<?, M> userCode;
-  private final RequestEntries stored;
-  private final KeyedMaps maps;
+  private final Makings makings;
+  private final OpenRequests open;
   private final Executor mailbox;
   private final String name;
-  private final String map;
   private final EngineService<M> service;
   private final AttemptQueue queue;
   private final Turn turn;
+
+  /**
+   * The ids of the open requests to which this program would give another one, for example because
+   * a field was renamed; by that other id.
+   */
+  private final Map<String, String> renamed = new HashMap<>();
 
   /** The answers that await their turn. */
   private final Deque<Answer> answers = new ArrayDeque<>();
@@ -54,46 +66,83 @@ final class ServiceCalls<M> {
   ServiceCalls(
       NodeContext<?, M> context,
       UserCode<?, M> userCode,
-      RequestEntries stored,
-      KeyedMaps maps,
+      Journal journal,
       Executor mailbox,
       String name,
       EngineService<M> service) {
     this.context = context;
     this.userCode = userCode;
-    this.stored = stored;
-    this.maps = maps;
+    this.makings = journal.makings();
+    this.open = journal.requestsTo(name);
     this.mailbox = mailbox;
     this.name = name;
-    this.map = ReservedMaps.SERVICE + name;
     this.service = service;
     this.queue = new AttemptQueue(service);
     this.turn = new Turn(context.step(), Turn.BATCH);
   }
 
-  /** Finds the unanswered requests. Call this once a restore has finished. */
+  /** Finds the unanswered requests. Call this once the journal is loaded. */
   void load() {
-    stored.times(map).forEach(queue::add);
+    List<Outstanding> all = new ArrayList<>();
+    open.forEach((id, saved) -> {
+      all.add(new Outstanding(id, OpenRequests.making(id, saved), saved.getMadeAt()));
+      noteCurrentId(id, userCode.id(name, Ids.key(id), saved.getMessage()));
+    });
+    all.sort(Comparator.comparingLong(each -> each.madeAt));
+    all.forEach(this::enqueue);
+  }
+
+  private void noteCurrentId(String id, @Nullable String currentId) {
+    if (currentId != null && !currentId.equals(id)) {
+      renamed.put(currentId, id);
+    }
+  }
+
+  private void enqueue(Outstanding request) {
+    if (makings.hasAnswer(request.making)) {
+      answers.add(new Answer(request, null));
+    } else {
+      queue.add(request);
+    }
   }
 
   /** Counts the unanswered requests, including those of the current transaction. */
   int backlog() {
-    return maps.count(map);
+    return open.size();
   }
 
   long backlogBytes() {
-    return stored.heap(map);
+    return open.bytes();
   }
 
   /** Makes a request in the current transaction, unless the same one is already unanswered. */
   void request(String key, M request) {
     ByteString encoded = RequestCodec.encode(userCode.codec(), request);
     String id = RequestCodec.id(userCode.codec(), name, key, request);
-    Map<String, SavedRequest> requests = maps.map(map, SavedRequest.class);
-    if (!requests.containsKey(id)) {
-      long now = userCode.time(context.step().now());
-      requests.put(id, SavedRequest.newBuilder().setMessage(encoded).setMadeAt(now).build());
-      context.afterCommit(() -> queue.add(id, now));
+    if (!open.has(id) && !(renamed.containsKey(id) && open.has(renamed.get(id)))) {
+      Makings.Request made = makings.make(name, id, encoded, userCode.time(context.step().now()));
+      noteCurrentId(made.id(), id);
+      open(made);
+    }
+  }
+
+  private void open(Makings.Request request) {
+    open.set(
+        request.id(),
+        SavedRequest.newBuilder()
+            .setMessage(request.message())
+            .setMadeAt(request.time())
+            .setMaking(request.number())
+            .build());
+    Outstanding outstanding = new Outstanding(request.id(), request.number(), request.time());
+    context.afterCommit(() -> enqueue(outstanding));
+  }
+
+  /** Opens a request again whose answer an operator has discarded. */
+  void reopen(Makings.Request request) {
+    makings.reopen(request.number());
+    if (!open.has(request.id())) {
+      open(request);
     }
   }
 
@@ -144,7 +193,7 @@ final class ServiceCalls<M> {
           }
         };
     try {
-      M message = userCode.decodeMessage(stored.get(map, request.id).getMessage());
+      M message = userCode.decodeMessage(message(request));
       Duration age = Duration.ofNanos(Math.max(0, userCode.time(now) - request.madeAt));
       request.interrupt = service.runner().start(request.id, message, age, outcome);
     } catch (MalformedException e) {
@@ -158,9 +207,26 @@ final class ServiceCalls<M> {
         answers.add(new Answer(request, userCode.encodeAnswer(answer)));
         queue.answered(request);
       } catch (MalformedException e) {
-        failed(request, failures, e);
+        refuse(request, failures, answer, e);
       }
     }
+  }
+
+  /** Another attempt would pay for the same answer again, so the request waits for a new program. */
+  private void refuse(Outstanding request, int failures, @Nullable M answer, Exception cause) {
+    if (answer == null) {
+      failed(request, failures, cause);
+    } else if (queue.park(request)) {
+      context.warn(
+          new Warning(
+              Warning.Kind.BLOCKED,
+              "%s can't use the answer of %s to the request %s, and asks again only after its next start: %s"
+                  .formatted(context.name(), name, request.id, cause.getMessage())));
+    }
+  }
+
+  private ByteString message(Outstanding request) {
+    return Objects.requireNonNull(open.get(request.id)).getMessage();
   }
 
   private void failed(Outstanding request, int failures, Throwable cause) {
@@ -175,25 +241,28 @@ final class ServiceCalls<M> {
       return false;
     }
     Answer answer = answers.remove();
-    maps.removeAtOnce(map, answer.request().id);
-    deliveries.offer(deliveries.decoded(message(answer.request(), answer.bytes())));
+    Outstanding request = answer.request();
+    var made = new Makings.Request(request.making, name, request.id, message(request), request.madeAt);
+    ByteString bytes = answer.bytes() == null ? makings.answer(request.making) : answer.bytes();
+    open.set(request.id, null);
+    boolean isHeld = bytes != null && !deliveries.offer(deliveries.decoded(arrival(request, bytes)));
+    makings.answered(made, answer.bytes(), isHeld);
     return true;
   }
 
   /**
    * An answer isn't stored before it is delivered. If its handler crashes the process, the next
    * process calls the service again, and must recognize the new answer as poison. Poison records
-   * name a message by its number, so we derive that number from the request's id.
+   * name a message by its number, so an answer has the number of its request.
    */
-  private ArrivedMessage<M> message(Outstanding request, ByteString answer) {
-    long number = RequestCodec.number(request.id);
-    return new ArrivedMessage<>(name, number, List.of(), answer, null, new ArrayList<>());
+  private ArrivedMessage<M> arrival(Outstanding request, ByteString answer) {
+    return new ArrivedMessage<>(name, request.making, List.of(), answer, null, new ArrayList<>());
   }
 
   /** Returns an empty message for each answer that is still to be delivered. */
   Stream<ArrivedMessage<M>> awaited() {
     return Stream.concat(queue.unanswered(), answers.stream().map(Answer::request))
-        .map(request -> message(request, ByteString.EMPTY));
+        .map(request -> arrival(request, ByteString.EMPTY));
   }
 
   void measure(Deliveries<M> deliveries) {

@@ -4,8 +4,7 @@ import static cutline.runtime.time.Deadlines.NEVER;
 
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.EngineService;
-import cutline.runtime.keyed.KeyedMaps;
-import cutline.runtime.keyed.RequestEntries;
+import cutline.runtime.journal.Journal;
 import cutline.runtime.listener.Warning;
 import cutline.runtime.process.NodeContext;
 import java.util.SortedMap;
@@ -18,29 +17,28 @@ import org.jspecify.annotations.Nullable;
 final class Services<M> {
 
   private final NodeContext<?, M> context;
-  private final RequestEntries stored;
+  private final Journal journal;
   private final Pause pause;
   private final SortedMap<String, ServiceCalls<M>> all = new TreeMap<>();
 
   Services(
       NodeContext<?, M> context,
       UserCode<?, M> userCode,
-      RequestEntries stored,
-      KeyedMaps maps,
+      Journal journal,
       Executor mailbox,
       Pause pause) {
     this.context = context;
-    this.stored = stored;
+    this.journal = journal;
     this.pause = pause;
     SortedMap<String, EngineService<M>> services = userCode.requestSettings().services();
     services.forEach((name, service) ->
-        all.put(name, new ServiceCalls<>(context, userCode, stored, maps, mailbox, name, service)));
+        all.put(name, new ServiceCalls<>(context, userCode, journal, mailbox, name, service)));
   }
 
   /** Finds the unanswered requests. Those to an unknown service stay for a later start. */
   void load() {
     all.values().forEach(ServiceCalls::load);
-    for (String name : stored.services()) {
+    for (String name : journal.services()) {
       if (!all.containsKey(name)) {
         context.warn(
             new Warning(
@@ -81,6 +79,11 @@ final class Services<M> {
   /** See {@link ServiceCalls#awaited}. */
   Stream<ArrivedMessage<M>> awaited() {
     return all.values().stream().flatMap(ServiceCalls::awaited);
+  }
+
+  /** Returns whether the application hasn't accepted an answer that has arrived. */
+  boolean hasHeldAnswers(Deliveries<M> deliveries) {
+    return all.keySet().stream().anyMatch(name -> deliveries.count(name) > 0);
   }
 
   boolean hasRunningAttempts(Deliveries<M> deliveries) {

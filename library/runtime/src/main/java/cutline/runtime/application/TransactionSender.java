@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import cutline.core.Channel;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
-import cutline.runtime.ReservedMaps;
 import cutline.runtime.Sender;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
+import cutline.runtime.journal.Journal;
 import cutline.runtime.keyed.KeyedMaps;
 import cutline.runtime.listener.ProcessEvent;
 import cutline.runtime.process.CallGuard;
@@ -34,6 +34,7 @@ public final class TransactionSender<S, M> implements Sender<M> {
   private final CommittedEventReporter<S, M> events;
   private final PeerSet peers;
   private final KeyedMaps maps;
+  private final Journal journal;
   private final CallGuard guard;
   private final ClientRequests<M> clients;
   private final Services<M> services;
@@ -62,6 +63,7 @@ public final class TransactionSender<S, M> implements Sender<M> {
       CommittedEventReporter<S, M> events,
       PeerSet peers,
       KeyedMaps maps,
+      Journal journal,
       ClientRequests<M> clients,
       Services<M> services) {
     this.context = context;
@@ -70,6 +72,7 @@ public final class TransactionSender<S, M> implements Sender<M> {
     this.events = events;
     this.peers = peers;
     this.maps = maps;
+    this.journal = journal;
     this.guard = maps.guard();
     this.clients = clients;
     this.services = services;
@@ -98,6 +101,7 @@ public final class TransactionSender<S, M> implements Sender<M> {
     }
     actions = context.afterCommit().mark();
     reported = events.count();
+    journal.mark();
   }
 
   /** Accepts the current call's changes. If a value can't be encoded, accepts none of them. */
@@ -116,6 +120,7 @@ public final class TransactionSender<S, M> implements Sender<M> {
     events.undo(reported);
     context.afterCommit().undoTo(actions);
     maps.discard();
+    journal.undo();
   }
 
   /** Remembers a broken invariant that is about to be thrown at the application, and returns it. */
@@ -193,10 +198,19 @@ public final class TransactionSender<S, M> implements Sender<M> {
   @Override
   public void request(String service, String key, M request) {
     guard.requireCall();
-    ReservedMaps.requireKey(key);
+    String shortKey = RequestCodec.serviceKey(key);
     ServiceCalls<M> calls = services.get(service);
     flow.admitLocal(service);
-    calls.request(key, request);
+    if (!flow.isFollowUp() && journal.isRecording()) {
+      journal.requireRoom(context.name());
+    }
+    calls.request(shortKey, request);
+  }
+
+  @Override
+  public void settle(long number, String id, M answer) {
+    guard.requireCall();
+    journal.makings().settle(number, id, RequestCodec.encodeIncoming(userCode.codec(), answer));
   }
 
   @Override

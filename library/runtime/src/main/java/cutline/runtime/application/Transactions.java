@@ -2,17 +2,23 @@ package cutline.runtime.application;
 
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotMachine;
+import cutline.runtime.ArrivedMessage;
 import cutline.runtime.ClientRequest;
 import cutline.runtime.EngineRefusedException;
-import cutline.runtime.ReservedMaps;
 import cutline.runtime.channel.PeerSet;
+import cutline.runtime.journal.Journal;
+import cutline.runtime.journal.Makings;
+import cutline.runtime.journal.Retention;
 import cutline.runtime.keyed.KeyedMaps;
 import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.listener.Warning;
 import cutline.runtime.process.CallGuard;
 import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
+import cutline.runtime.process.Step;
 import cutline.runtime.store.Store;
+import cutline.runtime.store.UncheckedStoreException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -30,13 +36,13 @@ public final class Transactions<S, M> {
   private final CommittedEventReporter<S, M> events;
   private final PoisonRecords poison;
   private final Pause pause;
+  private final Journal journal;
   private final ClientRequests<M> clients;
   private final Services<M> services;
   private final TransactionSender<S, M> sender;
   private final ApplicationInvoker<S, M> invoker;
   private final Deliveries<M> deliveries;
   private final TimerRunner<M> timers;
-  private final List<Expiry> expiries;
 
   /**
    * Loads the application's state, and finishes an interrupted restore of its keyed state.
@@ -59,34 +65,49 @@ public final class Transactions<S, M> {
     poison = new PoisonRecords(context, local.restored());
     pause = new Pause(context, peers);
     KeyedMaps maps = new KeyedMaps(keyed, userCode.codec(), new CallGuard());
-    clients = new ClientRequests<>(context, userCode, keyed.requests(), maps);
-    services = new Services<>(context, userCode, keyed.requests(), maps, mailbox, pause);
+    Step step = context.step();
+    Duration kept = userCode.requestSettings().retention();
+    journal =
+        new Journal(
+            context.store(), keyed, new Retention(kept, step::now, () -> userCode.time(step.now())));
+    clients = new ClientRequests<>(context, userCode, journal);
+    services = new Services<>(context, userCode, journal, mailbox, pause);
     sender =
-        new TransactionSender<>(context, userCode, machine, events, peers, maps, clients, services);
+        new TransactionSender<>(
+            context, userCode, machine, events, peers, maps, journal, clients, services);
     invoker = new ApplicationInvoker<>(context, userCode, poison, sender, keyed);
     // This commits, so it comes after the invoker has read the state. A program that can't read the
     // state must leave the store as it was, and must not fence a process that can.
-    keyed.finishRestore(userCode.time(context.step().now()));
-    if (keyed.requests().hasUnlisted()) {
-      context.warn(
-          new Warning(Warning.Kind.UNLISTED_REQUESTS, ReservedMaps.whyUnlisted(context.name())));
+    keyed.finishRestore();
+    deliveries = new Deliveries<>(context, userCode, poison, invoker, sender.own(), events);
+    timers = new TimerRunner<>(context, userCode.application(), poison, invoker, keyed, pause);
+  }
+
+  private void loadRequests() throws Store.StoreException {
+    try {
+      if (journal.load(userCode::id)) {
+        context.warn(
+            new Warning(
+                Warning.Kind.UNLISTED_REQUESTS,
+                ("the list of the requests that %s had forgotten before its upgrade is incomplete: ask"
+                        + " the services for their records, or repeat that restore")
+                    .formatted(context.name())));
+      }
+    } catch (UncheckedStoreException e) {
+      throw e.failure();
     }
     clients.load();
     services.load();
-    deliveries = new Deliveries<>(context, userCode, poison, invoker, sender.own(), events);
-    timers = new TimerRunner<>(context, userCode.application(), poison, invoker, keyed, pause);
-    expiries =
-        List.of(
-            new Expiry(userCode, keyed.requests(), maps, pause, ReservedMaps.REPLIES),
-            new Expiry(userCode, keyed.requests(), maps, pause, ReservedMaps.FORGOTTEN));
   }
 
   /**
-   * Finishes the load, once the process knows its snapshots.
+   * Finishes the load, once the process knows its snapshots. This may commit what an earlier
+   * version can't read.
    *
    * @param kept returns the snapshots of which this process has a part
    */
-  public void blockPoison(Supplier<List<SnapshotId>> kept) {
+  public void finishLoad(Supplier<List<SnapshotId>> kept) throws Store.StoreException {
+    loadRequests();
     poison.follow(
         kept,
         () ->
@@ -94,6 +115,14 @@ public final class Transactions<S, M> {
                 Stream.concat(deliveries.all(), services.awaited()), timers.withRecords()));
     timers.withRecords().forEach(timers::blockIfPoison);
     timers.endStep();
+  }
+
+  public Journal journal() {
+    return journal;
+  }
+
+  public ClientRequests<M> clients() {
+    return clients;
   }
 
   public PoisonRecords poison() {
@@ -130,7 +159,7 @@ public final class Transactions<S, M> {
 
   /** Handles a client's request in the current transaction. {@code caller} gets the reply. */
   public void request(ClientRequest request, M message, CompletableFuture<M> caller) {
-    ReservedMaps.requireKey(request.key());
+    RequestCodec.requireClientKey(request.key());
     String reason = poison.reason(request);
     if (reason != null) {
       throw new EngineRefusedException(
@@ -142,13 +171,44 @@ public final class Transactions<S, M> {
     }
   }
 
+  /** Deletes a blocked message. If it is a service's answer, no restore delivers it again. */
+  public void drop(String id) {
+    ArrivedMessage<M> message = deliveries.blocked(id);
+    if (journal.makings().held(message.from(), message.entry()) != null) {
+      journal.makings().drop(message.entry());
+    }
+    deliveries.drop(id);
+  }
+
+  /** Deletes a service's answer that is blocked, and asks the service again. */
+  public void discardAnswer(String id) {
+    ArrivedMessage<M> message = deliveries.blocked(id);
+    ServiceCalls<M> service = services.find(message.from());
+    Makings.Request request = journal.makings().held(message.from(), message.entry());
+    if (service == null || request == null) {
+      throw new EngineRefusedException(
+          EngineRefusedException.Kind.NOT_FOUND,
+          ("%s can't ask for message %s again, because it isn't from one of its services, or was"
+                  + " already blocked in the restored snapshot: retry or drop it")
+              .formatted(context.name(), id));
+    }
+    deliveries.drop(id);
+    service.reopen(request);
+  }
+
+  /** Adds the changes to the next commit, and returns whether there were any. */
+  public boolean save() {
+    return journal.save() | invoker.save();
+  }
+
   /** Returns when there is work for {@link #runDue}, or a pause ends. */
   public long dueAt(long now) {
     long next = Math.min(Math.min(timers.dueAt(now), services.dueAt(deliveries)), pause.dueAt());
-    for (Expiry expiry : expiries) {
-      next = Math.min(next, expiry.dueAt());
-    }
-    return next;
+    return Math.min(next, garbageDueAt());
+  }
+
+  private long garbageDueAt() {
+    return Math.max(journal.dueAt(), pause.earliestTimer());
   }
 
   /**
@@ -157,7 +217,9 @@ public final class Transactions<S, M> {
   public void runDue(long now) {
     services.runDue(deliveries, now);
     timers.runDue(now);
-    expiries.forEach(expiry -> expiry.runDue(now));
+    if (garbageDueAt() <= now) {
+      journal.collectGarbage(now, services.hasHeldAnswers(deliveries));
+    }
     deliveries.endStep();
     sender.endStep();
     pause.beginIfTooSlow(now);
@@ -176,6 +238,7 @@ public final class Transactions<S, M> {
       context.listener().measured(self, sender.own().backlog(), deliveries.isBlocked(self));
       clients.measure();
       services.measure(deliveries);
+      context.listener().measuredJournal(journal.size());
     }
   }
 

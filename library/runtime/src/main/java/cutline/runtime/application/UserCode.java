@@ -5,7 +5,6 @@ import cutline.runtime.Blame;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.Progress;
 import cutline.runtime.RequestSettings;
-import cutline.runtime.channel.WireMessages;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.MessageCodec;
 import java.util.concurrent.Callable;
@@ -44,10 +43,6 @@ public final class UserCode<S, M> {
 
   RequestSettings<M> requestSettings() {
     return application.requestSettings();
-  }
-
-  public boolean hasServices() {
-    return !requestSettings().services().isEmpty();
   }
 
   /** See {@link EngineApplication#timerClock}. */
@@ -121,8 +116,18 @@ public final class UserCode<S, M> {
     if (answer == null) {
       throw new MalformedException("the answer is null");
     }
-    return convert(
-        "write", () -> ByteString.copyFrom(WireMessages.requireFit(codec.encodeMessage(answer))));
+    return convert("write", () -> RequestCodec.encodeIncoming(codec, answer));
+  }
+
+  /** Returns the id that this program gives a stored request; {@code null} if it can't read it. */
+  @Nullable String id(String service, String key, ByteString request) {
+    try {
+      return convert(
+          "read",
+          () -> RequestCodec.id(codec, service, key, codec.decodeMessage(request.toByteArray())));
+    } catch (MalformedException e) {
+      return null;
+    }
   }
 
   /** A codec changes nothing, so not even its {@link Error} is a reason to stop. */

@@ -1,6 +1,8 @@
 package cutline.runtime.channel;
 
+import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
@@ -12,7 +14,7 @@ import java.util.function.Consumer;
  */
 public final class Mailbox {
 
-  private final Queue<Mail> mail = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Mail> mail = new LinkedBlockingQueue<>();
   private final Heartbeats heartbeats;
   private volatile Runnable onPost = () -> {};
   private volatile boolean closed;
@@ -55,14 +57,16 @@ public final class Mailbox {
     return mail.isEmpty();
   }
 
-  /** Passes on the events that are waiting now. */
-  public void drain(Consumer<Mail> handler) {
-    for (int left = mail.size(); left > 0 && !closed; left--) {
-      Mail item = mail.poll();
-      if (item == null) {
-        return; // Another thread has just closed the mailbox.
-      }
-      handler.accept(item);
+  /**
+   * Passes on the events that are waiting now. {@code preview} sees all of them before {@code
+   * handler} gets the first.
+   */
+  public void drain(Consumer<Mail> preview, Consumer<Mail> handler) {
+    Queue<Mail> taken = new ArrayDeque<>();
+    mail.drainTo(taken);
+    taken.forEach(preview);
+    while (!closed && !taken.isEmpty()) {
+      handler.accept(taken.remove());
     }
   }
 }

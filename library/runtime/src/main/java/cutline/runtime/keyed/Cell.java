@@ -2,6 +2,7 @@ package cutline.runtime.keyed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import cutline.runtime.ReservedMaps;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,11 @@ final class Cell {
 
   String key() {
     return new String(data, KEY_START, valueStart() - KEY_START, UTF_8);
+  }
+
+  /** Returns whether this entry is in one of the {@link ReservedMaps#SCRATCH} maps. */
+  boolean isScratch() {
+    return data[KEY_START] == ReservedMaps.SCRATCH.charAt(0) && ReservedMaps.isScratch(key());
   }
 
   /** For a long key, copying it is faster than comparing one character after another. */

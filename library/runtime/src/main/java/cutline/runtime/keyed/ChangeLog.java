@@ -61,7 +61,7 @@ final class ChangeLog {
           String rest = StoreKey.KEYED.rest(key);
           if (rest.contains(" ")) {
             rows.add(apply(rest, value));
-          } else if (!key.equals(StoreKey.NEEDS_0_2_0)) {
+          } else if (!key.startsWith(StoreKey.NEEDS)) {
             load(Long.parseLong(rest), value);
           }
         });
@@ -212,13 +212,13 @@ final class ChangeLog {
     store.deletePrefix(StoreKey.KEYED.key());
     EntryWriter writer = new EntryWriter();
     long number = 1;
-    boolean hasRequests = false;
+    boolean hasReservedMaps = false;
     EntryReader reader = new EntryReader(entries);
     for (KeyedEntry entry = reader.next(); entry != null; entry = reader.next()) {
       String[] parts = entry.getKey().split(" ", 2);
       String key = KeyedState.key(parts[0], parts.length == 2 ? parts[1] : "");
       Cell cell = new Cell(key, KeyedState.requireFit(key, entry.getValue().toByteArray()));
-      hasRequests |= ReservedMaps.isReserved(key);
+      hasReservedMaps |= ReservedMaps.isReserved(key);
       while (!writer.add(cell)) {
         store.put(key(number++), writer.take());
         store.commitIfLarge();
@@ -227,7 +227,7 @@ final class ChangeLog {
     if (!writer.isEmpty()) {
       store.put(key(number), writer.take());
     }
-    if (hasRequests) {
+    if (hasReservedMaps) {
       store.put(StoreKey.NEEDS_0_2_0, new byte[0]);
     }
   }

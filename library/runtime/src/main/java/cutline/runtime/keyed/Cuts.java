@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>So a cut depends on all later ones, even if their snapshots have failed. A cut that is
  * released stays until it is the oldest, or until it is merged into the cut before it.
- *
- * <p>Among its old values, a cut may have <i>notes</i> of things that have happened since; see
- * {@link RequestEntries}. They are stored, merged and dropped in the same way.
  */
 public final class Cuts {
 
@@ -216,14 +213,6 @@ public final class Cuts {
     if (!cuts.isEmpty() && (old == null ? !removed.contains(key) : old.keptFor() != mark)) {
       keptCount++;
       append(cuts.lastKey(), key, old == null ? new Cell(key, null) : old);
-    }
-  }
-
-  /** Adds a note to the newest cut, if there is one, and it has no note with this key. */
-  void note(String key, byte[] value) {
-    if (!cuts.isEmpty() && removed.add(key)) {
-      keptCount++;
-      append(cuts.lastKey(), key, new Cell(key, value));
     }
   }
 

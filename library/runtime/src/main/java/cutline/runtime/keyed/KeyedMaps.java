@@ -4,7 +4,6 @@ import cutline.runtime.DueTime;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.MessageCodec;
 import cutline.runtime.process.CallGuard;
-import cutline.runtime.wire.SavedRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -55,9 +54,7 @@ public final class KeyedMaps {
       throw new IllegalArgumentException(
           "keyed state can't hold %s: use a class such as Long".formatted(type));
     }
-    if (type == SavedRequest.class) {
-      return new KeyedMap<>(this, name, type);
-    } else if (type != DueTime.class) {
+    if (type != DueTime.class) {
       DueTime.requireOtherMap(name);
     }
     return new KeyedMap<>(this, KeyedState.requireName(name), type);

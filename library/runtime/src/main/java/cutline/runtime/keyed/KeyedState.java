@@ -23,8 +23,8 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +36,9 @@ public final class KeyedState {
 
   /** Maximum size of a value, and of a piece with several entries. A piece must fit in a frame. */
   static final int MAX_BYTES = 56 * 1024;
+
+  /** A reserved value may have a message of any size. Its key is short enough to allow that. */
+  private static final int MAX_RESERVED_BYTES = 61 * 1024;
 
   private static final int MAX_NAME_LENGTH = 64;
 
@@ -62,7 +65,6 @@ public final class KeyedState {
 
   private final Cuts cuts;
   private final TimerQueue timers = new TimerQueue();
-  private final RequestEntries requests;
 
   /**
    * For each cut that is being read piece by piece, the values at the cut of all entries that have
@@ -84,7 +86,6 @@ public final class KeyedState {
     this.cuts = cuts;
     this.entries = new ChangeLog(store, seed);
     this.sorted = new KeyOrder(entries.cells(), store.progress());
-    this.requests = new RequestEntries(store, cuts, entries, sorted);
     String first = sorted.ceiling("");
     while (first != null) {
       first = sorted.ceiling(loadMap(first));
@@ -104,8 +105,6 @@ public final class KeyedState {
             advance();
             if (name.equals(DueTime.MAP)) {
               timers.changed(cell.key(), null, cell.value());
-            } else if (ReservedMaps.isReserved(name)) {
-              requests.loaded(cell);
             }
             return true;
           });
@@ -127,10 +126,6 @@ public final class KeyedState {
 
   public TimerQueue timers() {
     return timers;
-  }
-
-  public RequestEntries requests() {
-    return requests;
   }
 
   /** Returns the timer with this key; {@code null} if there is none. */
@@ -181,7 +176,7 @@ public final class KeyedState {
   }
 
   public static byte[] requireFit(String key, byte[] value) {
-    if (value.length > MAX_BYTES) {
+    if (value.length > (ReservedMaps.isReserved(key) ? MAX_RESERVED_BYTES : MAX_BYTES)) {
       throw new IllegalArgumentException(
           "the entry '%s' has %d bytes, but the maximum is %d: split it into several entries"
               .formatted(key, value.length, MAX_BYTES));
@@ -194,17 +189,32 @@ public final class KeyedState {
     return entries.isUnsaved(key);
   }
 
-  boolean contains(String key) {
+  public boolean contains(String key) {
     return entries.get(key) != null;
   }
 
-  byte @Nullable [] get(String key) {
+  public byte @Nullable [] get(String key) {
     Cell cell = entries.get(key);
     return cell == null ? null : cell.value();
   }
 
-  int size(String name) {
+  public int size(String name) {
     return sizes.getOrDefault(name, 0);
+  }
+
+  /** Returns the names of the maps that aren't empty, sorted. */
+  public List<String> names() {
+    return sizes.keySet().stream().filter(name -> size(name) > 0).sorted().toList();
+  }
+
+  /** Returns the first keys in a map, without its name. */
+  public List<String> keys(String name, int limit) {
+    List<String> keys = new ArrayList<>();
+    sorted.visit(
+        name + " ",
+        name + "!",
+        cell -> keys.add(cell.key().substring(name.length() + 1)) && keys.size() < limit);
+    return keys;
   }
 
   KeyOrder keys() {
@@ -236,10 +246,7 @@ public final class KeyedState {
   }
 
   /** Changes an entry. If {@code value} is {@code null}, deletes the entry. */
-  void set(String key, byte @Nullable [] value) {
-    if (value != null && ReservedMaps.isReserved(key)) {
-      requests.made(key, value, forgotten -> set(forgotten, null));
-    }
+  public void set(String key, byte @Nullable [] value) {
     change(key, value, added -> sorted.put(key, added));
   }
 
@@ -250,14 +257,17 @@ public final class KeyedState {
     if (old == null ? value == null : old.holds(value)) {
       return;
     }
-    keepForCuts(key, old);
+    boolean isInCuts = !ReservedMaps.isScratch(key);
+    if (isInCuts) {
+      keepForCuts(key, old);
+    }
     if (DueTime.isTimer(key)) {
       timers.changed(key, get(key), value);
-    } else if (ReservedMaps.isReserved(key)) {
-      requests.changed(key, old, value);
     }
     Cell cell = entries.set(key, value);
-    cuts.markKept(key, value == null ? null : cell);
+    if (isInCuts) {
+      cuts.markKept(key, value == null ? null : cell);
+    }
     if (value == null) {
       sorted.remove(key);
       count(key, -1);
@@ -286,12 +296,9 @@ public final class KeyedState {
     sizes.merge(key.substring(0, key.indexOf(' ')), change, Integer::sum);
   }
 
-  /**
-   * Makes a cut, and returns whether it has. A process without entries needs none, unless it has
-   * services, whose requests leave notes in it.
-   */
-  public boolean cut(SnapshotId id, boolean hasServices) {
-    boolean isNeeded = entries.size() > 0 || hasServices;
+  /** Makes a cut, and returns whether it has. A process without entries needs none. */
+  public boolean cut(SnapshotId id, boolean evenIfEmpty) {
+    boolean isNeeded = entries.size() > 0 || evenIfEmpty;
     if (isNeeded) {
       cuts.add(id);
     }
@@ -341,15 +348,16 @@ public final class KeyedState {
    */
   private boolean fill(
       PieceWriter piece, String after, NavigableMap<String, byte @Nullable []> old) {
+    Predicate<Cell> adder = cell -> cell.isScratch() || piece.add(cell);
     String from = after;
     for (Map.Entry<String, byte @Nullable []> next : old.tailMap(after, false).entrySet()) {
-      if (!sorted.visit(from + "\0", next.getKey(), piece::add)
+      if (!sorted.visit(from + "\0", next.getKey(), adder)
           || !piece.add(new Cell(next.getKey(), next.getValue()))) {
         return false;
       }
       from = next.getKey();
     }
-    return sorted.visit(from + "\0", null, piece::add);
+    return sorted.visit(from + "\0", null, adder);
   }
 
   private NavigableMap<String, byte @Nullable []> oldValues(SnapshotId id)
@@ -359,7 +367,7 @@ public final class KeyedState {
       cuts.read(
           cut,
           entry -> {
-            if (!RequestEntries.isNote(entry) && !old.containsKey(entry.getKey())) {
+            if (!old.containsKey(entry.getKey())) {
               old.put(entry.getKey(), value(entry));
             }
           });
@@ -390,10 +398,8 @@ public final class KeyedState {
   /**
    * Carries out a restore that has begun, if any. Its changes count like all others, so they leave
    * every cut intact: later snapshots can still be restored, and after a crash, it starts over.
-   *
-   * @param time when the requests that it undoes count as forgotten
    */
-  public void finishRestore(long time) throws Store.StoreException {
+  public void finishRestore() throws Store.StoreException {
     List<String> wanted = new ArrayList<>();
     store.scan(
         StoreKey.ROLLBACK.key(), (key, id) -> wanted.add(new String(id, StandardCharsets.UTF_8)));
@@ -410,15 +416,18 @@ public final class KeyedState {
     while (wanted.getFirst().isEmpty() && entries.size() > 0) {
       rollBack(Objects.requireNonNull(sorted.ceiling("")), null);
     }
-    Set<Long> withNotes = new TreeSet<>();
+    for (String key = sorted.ceiling(ReservedMaps.SCRATCH);
+        key != null && ReservedMaps.isScratch(key);
+        key = sorted.ceiling(ReservedMaps.SCRATCH)) {
+      rollBack(key, null);
+    }
     for (long cut : cuts.since(wanted.getFirst()).reversed()) {
       // Entries that grow may have to wait for those that shrink, so that memory never holds more
       // than a batch beyond what it held at either cut.
-      if (!undo(cut, entries.liveBytes() + store.largeBatch(), withNotes, time)) {
-        var _ = undo(cut, Long.MAX_VALUE, withNotes, time);
+      if (!undo(cut, entries.liveBytes() + store.largeBatch())) {
+        var _ = undo(cut, Long.MAX_VALUE);
       }
     }
-    requests.listForgotten(withNotes, time, this::rollBack);
     store.delete(StoreKey.ROLLBACK.key());
     saveChanges();
     store.commit();
@@ -426,10 +435,9 @@ public final class KeyedState {
 
   /**
    * Puts back the old values of one cut, and returns whether it has done all. While the entries
-   * take {@code maxBytes} or more, it skips those that would grow. If the cut has a note, it adds
-   * the cut to {@code withNotes}.
+   * take {@code maxBytes} or more, it skips those that would grow.
    */
-  private boolean undo(long cut, long maxBytes, Set<Long> withNotes, long time)
+  private boolean undo(long cut, long maxBytes)
       throws Store.StoreException {
     boolean[] isComplete = {true};
     List<Cell> added = new ArrayList<>(); // A cut has each key once, so none of these leaves again.
@@ -438,12 +446,10 @@ public final class KeyedState {
         (chunk, old) -> {
           for (KeyedEntry entry = old.next(); entry != null; entry = old.next()) {
             advance();
-            if (RequestEntries.isNote(entry)) {
-              withNotes.add(cut);
-            } else if (entries.liveBytes() >= maxBytes && wouldGrow(entry)) {
+            if (entries.liveBytes() >= maxBytes && wouldGrow(entry)) {
               isComplete[0] = false;
             } else {
-              change(entry.getKey(), RequestEntries.restored(entry, time), added::add);
+              change(entry.getKey(), value(entry), added::add);
               commitIfLarge();
             }
             if (added.size() == MAX_UNSORTED) {
@@ -468,8 +474,7 @@ public final class KeyedState {
 
   private void commitIfLarge() throws Store.StoreException {
     if (entries.unsavedCount() > store.largeBatch() / MAX_BYTES) {
-      saveChanges();
-      cuts.limitSurplusInRestore(entries.size());
+      saveWithoutDividers();
       store.commitIfLarge();
     }
   }
@@ -478,6 +483,13 @@ public final class KeyedState {
   public boolean save() {
     cuts.limitSurplus(entries.size());
     return saveChanges();
+  }
+
+  /** Like {@link #save}, for the process's own bulk changes, which must push no snapshot out. */
+  public boolean saveWithoutDividers() {
+    boolean isChanged = saveChanges();
+    cuts.limitSurplusInRestore(entries.size());
+    return isChanged;
   }
 
   /**

@@ -32,7 +32,7 @@ public record Warning(Kind kind, String sentence, @Nullable SnapshotId snapshot)
     BLOCKED,
     /** A complete snapshot can no longer be restored, although it is one of the latest. */
     SNAPSHOT_EXPIRED,
-    /** A restore has forgotten more requests than this process can list. */
+    /** A restore with version 0.2.0 has forgotten more requests than that could list. */
     UNLISTED_REQUESTS,
     /** This process has given up on its part of a snapshot. */
     SNAPSHOT_FAILED

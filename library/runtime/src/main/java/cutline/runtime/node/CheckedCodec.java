@@ -3,16 +3,14 @@ package cutline.runtime.node;
 import cutline.runtime.DueTime;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.MessageCodec;
-import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.keyed.Values;
-import cutline.runtime.wire.SavedRequest;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that an application's codec can decode what it has encoded. If the decoded value differs
  * from the original, encoding throws an {@link IllegalArgumentException}. Exceptions thrown while
- * decoding become {@link MalformedException}s. Timers and saved requests bypass the application's
+ * decoding become {@link MalformedException}s. Timers bypass the application's
  * codec.
  */
 public final class CheckedCodec<S, M> implements MessageCodec<S, M> {
@@ -88,8 +86,6 @@ public final class CheckedCodec<S, M> implements MessageCodec<S, M> {
   public <V> byte[] encodeValue(V value, Class<V> type) {
     if (value instanceof DueTime due) {
       return due.encode();
-    } else if (value instanceof SavedRequest request) {
-      return request.toByteArray();
     }
     return encode(
         "a value",
@@ -102,8 +98,6 @@ public final class CheckedCodec<S, M> implements MessageCodec<S, M> {
   public <V> V decodeValue(byte[] bytes, Class<V> type) throws MalformedException {
     if (type == DueTime.class) {
       return type.cast(DueTime.decode(bytes));
-    } else if (type == SavedRequest.class) {
-      return type.cast(Untrusted.parse(SavedRequest.parser(), bytes));
     }
     return decode(each -> codec.decodeValue(each, type), bytes);
   }

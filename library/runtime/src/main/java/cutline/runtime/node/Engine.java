@@ -31,6 +31,7 @@ import cutline.runtime.process.status.CallAdmission;
 import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.snapshot.RestoreProtocol;
 import cutline.runtime.store.Store;
+import cutline.runtime.store.UncheckedStoreException;
 import cutline.runtime.time.StepClock;
 import java.util.List;
 import java.util.Map;
@@ -107,15 +108,18 @@ public final class Engine<S, M> {
     epoch = load(local, store.hasAcceptedLoss());
     startup.review(epoch.peers());
     context.status().publish(); // A process without peers has nobody to wait for, so it is up now.
-    context.progress().pause();
     if (config.isLibrary()) {
       // A node may be a standby that is taking over. It claims the store only after everything has
-      // loaded, so that a start that fails doesn't fence a healthy owner. Converting old keyed
-      // state comes last, because the version that wrote it can't read the result.
+      // loaded, so that a start that fails doesn't fence a healthy owner. Converting old data
+      // comes last, because the version that wrote it can't read the result.
+      context.progress().pause();
       store.checkOwner();
       startup.forgetLocationIfAlone(store, local.membership(), epoch.peers());
       keyed.convertRows();
+      context.progress().beginOwnWork();
     }
+    epoch.finishLoad();
+    context.progress().pause();
   }
 
   private static Cuts newCuts(NodeContext<?, ?> context) throws Store.StoreException {
@@ -159,6 +163,15 @@ public final class Engine<S, M> {
     }
     context.step().begin(time, clock);
     context.progress().blameStepOn(null);
+    try {
+      runRounds(time);
+    } catch (UncheckedStoreException e) {
+      halt(HaltCause.STORE, "its store has failed: " + e.getMessage());
+    }
+    context.progress().pause();
+  }
+
+  private void runRounds(long time) {
     boolean takesMail = true;
     while (apply(takesMail, time) && commit(time)) {
       release(time);
@@ -170,7 +183,6 @@ public final class Engine<S, M> {
       // in flight. New mail waits for the next step, so that calls come after those messages.
       takesMail = false;
     }
-    context.progress().pause();
   }
 
   /** Returns when {@link #step} must be called next, even if nothing arrives in the mailbox. */
@@ -210,7 +222,7 @@ public final class Engine<S, M> {
       transactions.timers().runDue(now);
     }
     if (takesMail) {
-      mailbox.drain(item -> handle(item, now));
+      mailbox.drain(this::preview, item -> handle(item, now));
     }
     if (isHalted()) {
       return false;
@@ -223,6 +235,12 @@ public final class Engine<S, M> {
     epoch.snapshots().runDue(now);
     startup.warnIfWaiting(now);
     return !isHalted();
+  }
+
+  private void preview(Mail item) {
+    if (item instanceof Mail.Call call && call.trigger() instanceof ClientRequest request) {
+      epoch.transactions().journal().replies().expect(request.key());
+    }
   }
 
   private void handle(Mail item, long now) {
@@ -250,7 +268,7 @@ public final class Engine<S, M> {
     List<Runnable> waiting = context.afterCommit().list();
     boolean hasApplicationChanged;
     try {
-      hasApplicationChanged = epoch.transactions().invoker().save();
+      hasApplicationChanged = epoch.transactions().save();
     } catch (Error e) {
       answers.blameAll(waiting); // Any of the step's calls may have made the state unencodable.
       throw e;
@@ -359,6 +377,7 @@ public final class Engine<S, M> {
           0,
           restore.requestId());
       Epoch<S, M> next = load(new LocalProcess(context), /* acceptsLoss= */ false);
+      next.finishLoad();
       epoch.end(restore);
       epoch = next;
       if (context.config().isLibrary() && !restore.requestId().isEmpty()) {

@@ -73,6 +73,11 @@ final class Epoch<S, M> {
     inboxes = new Inboxes(context, peers, handshakes, transactions, snapshots);
   }
 
+  /** Loads the requests. That may commit, so a start calls this once it has claimed the store. */
+  void finishLoad() throws Store.StoreException {
+    transactions.finishLoad(snapshots.participant()::kept);
+  }
+
   LocalProcess local() {
     return local;
   }

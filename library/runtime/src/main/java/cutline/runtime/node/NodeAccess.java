@@ -11,12 +11,14 @@ import cutline.runtime.EngineRefusedException;
 import cutline.runtime.RestoredException;
 import cutline.runtime.Sender;
 import cutline.runtime.application.ApplicationInvoker;
-import cutline.runtime.application.Deliveries;
 import cutline.runtime.application.TransactionSender;
 import cutline.runtime.application.Transactions;
 import cutline.runtime.channel.Peer;
 import cutline.runtime.channel.WireMessages;
 import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.journal.Makings;
+import cutline.runtime.journal.Page;
+import cutline.runtime.journal.Replies;
 import cutline.runtime.listener.BlockedMessage;
 import cutline.runtime.listener.NodeListener;
 import cutline.runtime.listener.OpenSnapshot;
@@ -27,13 +29,16 @@ import cutline.runtime.process.NodeContext;
 import cutline.runtime.process.status.Status;
 import cutline.runtime.snapshot.SnapshotProtocols;
 import cutline.runtime.store.StoreKey;
+import cutline.runtime.wire.KeyedPiece;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -151,13 +156,27 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * Fetches the keyed state that all processes had in a complete snapshot.
    *
    * @param timeout how long to wait for all processes, from zero to one day
-   * @param result completed on the engine's thread with an encoded {@code KeyedEntries} message for
-   *     each process, or with an {@link EngineRefusedException}
+   * @param result completed on the engine's thread with a piece for each process, or with an {@link EngineRefusedException}
+   *     A piece has all entries, and continues at the start of the journal, if that has any
    * @throws EngineRefusedException if this snapshot or too many others are already being fetched
    */
   public void fetchKeyedState(
-      SnapshotId id, Duration timeout, CompletableFuture<SortedMap<String, ByteString>> result) {
-    snapshots().fetcher().begin(id, timeout, begin(timeout), result);
+      SnapshotId id, Duration timeout, CompletableFuture<SortedMap<String, KeyedPiece>> result) {
+    Map<String, String> starts = new TreeMap<>();
+    engine.context().topology().names().forEach(process -> starts.put(process, ""));
+    fetch(id, starts, timeout, result);
+  }
+
+  /**
+   * Like {@link #fetchKeyedState}, for the pieces that continue after these keys or cursors, by
+   * process. It fetches only a little of a journal at a time.
+   */
+  public void fetch(
+      SnapshotId id,
+      Map<String, String> after,
+      Duration timeout,
+      CompletableFuture<SortedMap<String, KeyedPiece>> result) {
+    snapshots().fetcher().begin(id, after, timeout, begin(timeout), result);
   }
 
   /** Returns the complete snapshots that this process can restore, sorted by id. */
@@ -176,7 +195,7 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * @throws EngineRefusedException if there is no such message, or the delivery fails again
    */
   public void retry(String id) {
-    unblock(deliveries -> deliveries.retry(id));
+    unblock(() -> transactions().deliveries().retry(id));
   }
 
   /**
@@ -185,17 +204,26 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * @throws EngineRefusedException if there is no such message
    */
   public void drop(String id) {
-    unblock(deliveries -> deliveries.drop(id));
+    unblock(() -> transactions().drop(id));
+  }
+
+  /**
+   * Deletes a service's answer that was blocked, and asks the service again.
+   *
+   * @throws EngineRefusedException if there is no such message, or its request is unknown
+   */
+  public void discardAnswer(String id) {
+    unblock(() -> transactions().discardAnswer(id));
   }
 
   /**
    * Retries or drops a blocked message. That can't be undone, so the call's own changes are kept
    * before and after it.
    */
-  private void unblock(Consumer<Deliveries<M>> action) {
+  private void unblock(Runnable action) {
     try {
       invoker().savepoint();
-      action.accept(transactions().deliveries());
+      action.run();
       invoker().savepoint();
     } catch (AssertionError e) {
       throw sender().remember(e);
@@ -246,6 +274,34 @@ public final class NodeAccess<S, M> implements Sender<M> {
    */
   public void accept(ClientRequest request, M message, CompletableFuture<M> caller) {
     transactions().request(request, message, caller);
+  }
+
+  /**
+   * Like {@link #accept}, for a key that must be known, whatever its message was.
+   *
+   * @throws EngineRefusedException if it isn't
+   */
+  public void awaitReply(String key, CompletableFuture<M> caller) {
+    transactions().clients().awaitReply(key, caller);
+  }
+
+  /** Returns a page of the forgotten requests to services. */
+  public Page<Makings.Forgotten> forgottenRequests(long from) {
+    return transactions().journal().makings().forgotten(from);
+  }
+
+  /** Returns a page of the replies to clients that a restore has forgotten. */
+  public Page<Replies.Reply> forgottenReplies(long from) {
+    return transactions().journal().forgottenReplies(from);
+  }
+
+  /**
+   * Forgets the recorded answer of one of the {@link #forgottenRequests}.
+   *
+   * @throws EngineRefusedException if there is no such request
+   */
+  public void discardAnswer(long number, String id) {
+    transactions().journal().makings().discardAnswer(number, id);
   }
 
   /** Returns how far the start-up check has come. */
@@ -353,6 +409,11 @@ public final class NodeAccess<S, M> implements Sender<M> {
   @Override
   public void request(String service, String key, M request) {
     sender().request(service, key, request);
+  }
+
+  @Override
+  public void settle(long number, String id, M answer) {
+    sender().settle(number, id, answer);
   }
 
   @Override

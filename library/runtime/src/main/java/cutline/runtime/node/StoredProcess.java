@@ -4,8 +4,11 @@ import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.runtime.channel.Peer;
+import cutline.runtime.channel.WireMessages;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.journal.EntrySource;
+import cutline.runtime.journal.Journal;
 import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.process.BufferedStore;
@@ -16,6 +19,7 @@ import cutline.runtime.saved.SavedMessage;
 import cutline.runtime.saved.SavedPeer;
 import cutline.runtime.saved.SavedProcess;
 import cutline.runtime.saved.SavedResult;
+import cutline.runtime.saved.SavedTip;
 import cutline.runtime.saved.SavedTopology;
 import cutline.runtime.snapshot.Parts;
 import cutline.runtime.store.Store;
@@ -24,6 +28,7 @@ import cutline.runtime.store.StoreKey.PartKey;
 import cutline.runtime.wire.ChannelState;
 import cutline.runtime.wire.KeyedEntry;
 import cutline.runtime.wire.ProcessPart;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +124,15 @@ public record StoredProcess(
     return KeyedEntry.newBuilder().setKey(whole).setValue(fitting).build();
   }
 
+  /**
+   * Returns an encoded request or reply for {@link #create}.
+   *
+   * @throws IllegalArgumentException if it is too large
+   */
+  public static ByteString message(byte[] encoded) {
+    return ByteString.copyFrom(WireMessages.requireFit(encoded));
+  }
+
   /** Returns the name of the system that a store belongs to; empty if the store is new. */
   public static Optional<String> systemOf(Store store) throws Store.StoreException {
     BufferedStore buffered = new BufferedStore(store);
@@ -155,9 +169,11 @@ public record StoredProcess(
    * process can use the store until you call this method again.
    *
    * @param part has no {@code local} field if the process wasn't in the snapshot
+   * @throws IOException if {@code journal} can't be read
    */
-  public static void create(Store store, String system, ChannelOrder order, ProcessPart part)
-      throws Store.StoreException {
+  public static void create(
+      Store store, String system, ChannelOrder order, ProcessPart part, EntrySource journal)
+      throws Store.StoreException, IOException {
     reserve(store);
     BufferedStore buffered = new BufferedStore(store);
     try {
@@ -165,6 +181,7 @@ public record StoredProcess(
     } catch (MalformedException | IllegalArgumentException e) {
       throw new Store.StoreException("the snapshot's keyed state is invalid: " + e.getMessage(), e);
     }
+    Journal.fill(buffered, journal);
     buffered.delete(StoreKey.UNFINISHED.key());
     buffered.put(
         StoreKey.PROCESS.key(),
@@ -248,7 +265,7 @@ public record StoredProcess(
         (key, value) -> {
           switch (PartKey.of(key.substring(part.length()))) {
             case UNDECIDED -> buffered.delete(key);
-            case STATE, RESULT, KEYED, ADDED -> {}
+            case STATE, RESULT, KEYED, TIP, ADDED -> {}
             case MESSAGES -> {
               var messages = Untrusted.parse(SavedInFlight.parser(), value).getMessagesList();
               chunks[0] =
@@ -262,6 +279,7 @@ public record StoredProcess(
       buffered.putChunks(StoreKey.STATE.key(), state, 0);
     }
     KeyedState.beginRestore(buffered, snapshot, buffered.contains(PartKey.KEYED.key(snapshot)));
+    Journal.restore(buffered, buffered.get(PartKey.TIP.key(snapshot), SavedTip.parser()));
     List<String> requestIds = new ArrayList<>(process.getRestoreRequestsList());
     if (!requestId.isEmpty()) {
       requestIds.add(LocalProcess.storedRequestId(requestId, snapshot));

@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +72,8 @@ public final class BufferedStore {
     Progress.Activity paused = progress.pause();
     try {
       operation.run();
+    } catch (Unreadable e) {
+      throw new Store.StoreException(e.what, e);
     } catch (Error e) {
       progress.resume(paused); // The heap may be too small for this step, so keep its blame.
       throw e;
@@ -160,6 +163,10 @@ public final class BufferedStore {
     return store.howToAcceptLoss();
   }
 
+  public @Nullable String whyNoRoom() {
+    return store.whyNoRoom();
+  }
+
   public int largeBatch() {
     return store.largeBatch();
   }
@@ -223,22 +230,28 @@ public final class BufferedStore {
    * corrupt.
    */
   public void scan(String prefix, Reader<byte[]> reader) throws Store.StoreException {
-    try {
-      await(() ->
-          store.scan(
-              prefix,
-              (key, value) -> {
-                try {
-                  reader.read(key, value);
-                } catch (MalformedException
-                    | IllegalArgumentException
-                    | IndexOutOfBoundsException e) {
-                  throw new Unreadable(key, e);
-                }
-              }));
-    } catch (Unreadable e) {
-      throw new Store.StoreException(e.what, e);
-    }
+    scan(prefix, prefix, Integer.MAX_VALUE, reader);
+  }
+
+  /** Like {@link #scan(String, Reader)}, for the first {@code limit} keys from one on. */
+  public void scan(String prefix, String from, int limit, Reader<byte[]> reader)
+      throws Store.StoreException {
+    await(() -> store.scan(prefix, from, limit, visitor(reader)));
+  }
+
+  /** Like {@link #scan(String, Reader)}, for single keys. */
+  public void get(List<String> keys, Reader<byte[]> reader) throws Store.StoreException {
+    await(() -> store.get(keys, visitor(reader)));
+  }
+
+  private static BiConsumer<String, byte[]> visitor(Reader<byte[]> reader) {
+    return (key, value) -> {
+      try {
+        reader.read(key, value);
+      } catch (MalformedException | IllegalArgumentException | IndexOutOfBoundsException e) {
+        throw new Unreadable(key, e);
+      }
+    };
   }
 
   public <T extends Message> void scan(String prefix, Parser<T> parser, Reader<T> reader)

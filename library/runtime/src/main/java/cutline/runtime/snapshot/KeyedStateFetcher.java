@@ -2,7 +2,6 @@ package cutline.runtime.snapshot;
 
 import static cutline.runtime.time.Deadlines.NEVER;
 
-import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.EngineRefusedException.Kind;
@@ -11,6 +10,7 @@ import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.Session;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.Untrusted;
+import cutline.runtime.journal.Export;
 import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.process.SnapshotIds;
@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Queries and pieces bypass the channel's log, which would write the whole state to disk once
  * more. Instead, a query is repeated on each new connection. So a process that crashes answers
  * after its restart.
+ *
+ * <p>The journal's {@link Export} continues where the keyed state ends. It may be much larger than
+ * the heap, so a fetch stops there, and each further one takes only the answer to one query.
  */
 public final class KeyedStateFetcher {
 
@@ -69,17 +72,17 @@ public final class KeyedStateFetcher {
    * A fetch that this process has begun.
    *
    * @param awaited the processes that have more entries
-   * @param entries for each process, the encoded entries that have arrived
+   * @param entries for each process, the last piece, with all entries that have arrived
    */
   private record Fetch(
       long deadline,
       SortedMap<String, Awaited> awaited,
-      SortedMap<String, ByteString> entries,
-      CompletableFuture<SortedMap<String, ByteString>> result) {}
+      SortedMap<String, KeyedPiece> entries,
+      CompletableFuture<SortedMap<String, KeyedPiece>> result) {}
 
   private static final class Awaited {
     /** The key that the next piece starts after. */
-    String after = "";
+    String after;
 
     /** The connection on which the next piece was asked for; {@code null} if it hasn't been. */
     @Nullable Session session;
@@ -89,6 +92,10 @@ public final class KeyedStateFetcher {
      * arrive in any order.
      */
     final Map<String, KeyedPiece> arrived = new TreeMap<>();
+
+    Awaited(String after) {
+      this.after = after;
+    }
   }
 
   public KeyedStateFetcher(NodeContext<?, ?> context, PeerSet peers, Source source) {
@@ -99,9 +106,10 @@ public final class KeyedStateFetcher {
 
   public void begin(
       SnapshotId id,
+      Map<String, String> after,
       Duration timeout,
       long now,
-      CompletableFuture<SortedMap<String, ByteString>> result) {
+      CompletableFuture<SortedMap<String, KeyedPiece>> result) {
     if (fetches.containsKey(id) || fetches.size() >= context.config().limits().maxSnapshots()) {
       throw new EngineRefusedException(
           Kind.BUSY, "the keyed state of earlier snapshots is still in flight");
@@ -109,7 +117,7 @@ public final class KeyedStateFetcher {
     long deadline = now + context.totalTimeout(timeout).toNanos();
     Fetch fetch = new Fetch(deadline, new TreeMap<>(), new TreeMap<>(), result);
     fetches.put(id, fetch);
-    context.topology().names().forEach(process -> fetch.awaited().put(process, new Awaited()));
+    after.forEach((process, key) -> fetch.awaited().put(process, new Awaited(key)));
   }
 
   public void queryArrived(Peer peer, KeyedRequest query) throws MalformedException {
@@ -130,8 +138,11 @@ public final class KeyedStateFetcher {
     String after = query.getAfter();
     int more = query.getMore();
     do {
-      KeyedPiece piece = piece(id, after).setRequest(query(id, after, more)).build();
-      receiver.accept(piece);
+      KeyedPiece.Builder piece = piece(id, after);
+      if (Export.isCursor(piece.getContinuesAfter()) && !Export.isCursor(after)) {
+        more = 0; // Only a snapshot that is saved needs the journal.
+      }
+      receiver.accept(piece.setRequest(query(id, after, more)).build());
       after = piece.getContinuesAfter();
       more--;
     } while (more >= 0 && !after.isEmpty());
@@ -187,7 +198,14 @@ public final class KeyedStateFetcher {
   /** Returns whether more pieces are needed from this process. */
   private boolean add(SnapshotId id, Fetch fetch, String process, KeyedPiece piece) {
     // Two encoded lists of entries, one after the other, are the encoding of the joined list.
-    fetch.entries().merge(process, piece.getEntries(), ByteString::concat);
+    fetch
+        .entries()
+        .merge(
+            process,
+            piece,
+            (all, _) ->
+                piece.toBuilder().setEntries(all.getEntries().concat(piece.getEntries())).build());
+    boolean isInJournal = Export.isCursor(piece.getContinuesAfter());
     long limit = context.config().snapshots().fetchedBytes();
     if (!piece.getFailed().isEmpty()) {
       fail(
@@ -201,7 +219,7 @@ public final class KeyedStateFetcher {
           ("%s can't fetch more than %d MiB of keyed state at once: give it a larger heap (-Xmx),"
                   + " or use checkpoint, which fetches none")
               .formatted(context.name(), limit >> 20));
-    } else if (!piece.getContinuesAfter().isEmpty()) {
+    } else if (isInJournal ? piece.getRequest().getMore() > 0 : !piece.getContinuesAfter().isEmpty()) {
       return true;
     } else {
       fetch.awaited().remove(process);
@@ -216,7 +234,7 @@ public final class KeyedStateFetcher {
   private long fetchedBytes() {
     return fetches.values().stream()
         .flatMap(fetch -> fetch.entries().values().stream())
-        .mapToLong(ByteString::size)
+        .mapToLong(piece -> piece.getEntries().size())
         .sum();
   }
 

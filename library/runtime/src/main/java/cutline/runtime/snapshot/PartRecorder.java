@@ -20,6 +20,7 @@ import cutline.runtime.process.NodeContext;
 import cutline.runtime.saved.SavedInFlight;
 import cutline.runtime.saved.SavedMessage;
 import cutline.runtime.saved.SavedResult;
+import cutline.runtime.saved.SavedTip;
 import cutline.runtime.saved.SavedTopology;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.StoreKey;
@@ -36,7 +37,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +48,7 @@ public final class PartRecorder<S, M> {
 
   private final NodeContext<S, M> context;
   private final UserCode<S, M> userCode;
-  private final BooleanSupplier usesServices;
+  private final boolean needsCuts;
   private final Runnable onDrop;
   private final SnapshotLimits limits;
   private final BufferedStore store;
@@ -88,6 +88,9 @@ public final class PartRecorder<S, M> {
     int tag;
     boolean hasEntries;
 
+    /** What the state knew of the journal; see {@link cutline.runtime.journal.Journal#cut}. */
+    long tip;
+
     /** Whether the present codec has written or read the state. */
     boolean isStateDecodable;
 
@@ -115,9 +118,9 @@ public final class PartRecorder<S, M> {
       NodeContext<S, M> context,
       UserCode<S, M> userCode,
       List<String> added,
-      BooleanSupplier usesServices,
+      boolean needsCuts,
       Runnable onDrop) {
-    this.usesServices = usesServices;
+    this.needsCuts = needsCuts;
     this.onDrop = onDrop;
     this.userCode = userCode;
     this.added = added;
@@ -129,7 +132,7 @@ public final class PartRecorder<S, M> {
   /**
    * Starts a part with the state at the cut. {@code hasEntries} says whether there was keyed state.
    */
-  public void begin(SnapshotId id, byte[] state, boolean hasEntries) {
+  public void begin(SnapshotId id, byte[] state, boolean hasEntries, long tip) {
     check(!id.equals(pinned), "a part is never replaced while it may be restored");
     store.putChunks(PartKey.STATE.key(id), state, 0);
     Part part = part(UnsafeByteOperations.unsafeWrap(state));
@@ -137,6 +140,10 @@ public final class PartRecorder<S, M> {
     parts.put(id, part);
     if (!added.isEmpty()) {
       store.put(PartKey.ADDED.key(id), SavedTopology.newBuilder().addAllAdded(added).build());
+    }
+    if (tip > 0) {
+      part.tip = tip;
+      store.put(PartKey.TIP.key(id), SavedTip.newBuilder().setPosition(tip).build());
     }
     if (hasEntries) {
       part.hasEntries = true;
@@ -148,6 +155,14 @@ public final class PartRecorder<S, M> {
   boolean hadNoEntries(SnapshotId id) {
     Part part = parts.get(id);
     return part != null && !part.hasEntries;
+  }
+
+  long tip(SnapshotId id) {
+    return Objects.requireNonNull(parts.get(id)).tip;
+  }
+
+  boolean hasOldMembers(SnapshotId id) {
+    return Objects.requireNonNull(parts.get(id)).hasOldMembers;
   }
 
   List<SnapshotId> ids() {
@@ -346,8 +361,8 @@ public final class PartRecorder<S, M> {
     } else if (part.hasOldMembers) {
       return "snapshot %s was taken before the system of %s consisted of %s: take a new one"
           .formatted(id, context.name(), String.join(", ", context.topology().names()));
-    } else if (!part.hasEntries && usesServices.getAsBoolean()) {
-      // The part has no cut, so a restore couldn't list the requests that it forgets.
+    } else if (!part.hasEntries && needsCuts) {
+      // The part has no cut with notes, so a restore couldn't list the requests that it forgets.
       return "snapshot %s was taken before %s had a service: take a new one"
           .formatted(id, context.name());
     } else if (!part.state.isFinished()) {
@@ -426,6 +441,7 @@ public final class PartRecorder<S, M> {
           switch (PartKey.of(key.substring(prefix.length()))) {
             case STATE, UNDECIDED -> {}
             case KEYED -> part.hasEntries = true;
+            case TIP -> part.tip = Untrusted.parse(SavedTip.parser(), value).getPosition();
             case ADDED ->
                 part.hasOldMembers =
                     !Untrusted.parse(SavedTopology.parser(), value).getAddedList().equals(added);

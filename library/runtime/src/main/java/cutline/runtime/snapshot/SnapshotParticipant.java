@@ -24,6 +24,8 @@ import cutline.runtime.channel.PeerSet;
 import cutline.runtime.channel.WireMessages;
 import cutline.runtime.encoding.Fragments;
 import cutline.runtime.encoding.MalformedException;
+import cutline.runtime.journal.Export;
+import cutline.runtime.journal.Journal;
 import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
 import cutline.runtime.listener.ProcessEvent;
@@ -33,6 +35,7 @@ import cutline.runtime.process.LocalProcess;
 import cutline.runtime.process.NodeContext;
 import cutline.runtime.process.SnapshotIds;
 import cutline.runtime.store.Store;
+import cutline.runtime.store.StoreKey;
 import cutline.runtime.wire.CompleteSnapshot;
 import cutline.runtime.wire.Decision;
 import cutline.runtime.wire.Entry;
@@ -76,6 +79,11 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   private final UserCode<S, M> userCode;
   private final KeyedState keyed;
   private final Cuts cuts;
+
+  /** See {@link StoreKey#HAS_CALLED_SERVICE}. */
+  private final boolean needsCuts;
+
+  private final Journal journal;
   private final SnapshotMachine<ArrivedMessage<M>> machine;
   private final PartRecorder<S, M> recorder;
   private final Deliveries<M> deliveries;
@@ -110,6 +118,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     this.userCode = transactions.userCode();
     this.keyed = keyed;
     this.cuts = keyed.cuts();
+    this.journal = transactions.journal();
+    this.needsCuts = context.store().contains(StoreKey.HAS_CALLED_SERVICE.key());
     this.machine =
         new SnapshotMachine<>(
             context.topology(),
@@ -122,7 +132,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             context,
             userCode,
             local.membership().added(),
-            this::usesServices,
+            needsCuts,
             transactions.poison()::update);
     this.deliveries = transactions.deliveries();
     this.poison = transactions.poison();
@@ -133,13 +143,23 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
         .filter(id -> !machine.isFinished(id))
         .forEach(this::expectDecision);
     recorder.load(machine);
-    transactions.blockPoison(recorder::ids);
-    cuts.update(recorder::useOfCut);
+    journal.follow(() -> recorder.ids().stream().filter(this::mayBeRestored).mapToLong(recorder::tip));
+    releaseUnused();
   }
 
-  /** A program that no longer has its services must still list what a restore forgets of them. */
-  private boolean usesServices() {
-    return userCode.hasServices() || keyed.requests().hasCalledService();
+  /** Returns the snapshots of which this process has a part. */
+  public List<SnapshotId> kept() {
+    return recorder.ids();
+  }
+
+  private boolean mayBeRestored(SnapshotId id) {
+    return recorder.useOfCut(id) != Cuts.Use.RELEASED && isKept(id) && !recorder.hasOldMembers(id);
+  }
+
+  /** Frees what only the snapshots needed that have ended, or have been dropped. */
+  private void releaseUnused() {
+    cuts.update(recorder::useOfCut);
+    journal.snapshotsChanged();
   }
 
   public SnapshotMachine<ArrivedMessage<M>> machine() {
@@ -266,7 +286,10 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   @Override
   public void recordState(SnapshotId id) {
     S state = userCode.capture();
-    recorder.begin(id, userCode.encodeState(state), keyed.cut(id, usesServices()));
+    byte[] encoded = userCode.encodeState(state);
+    long tip = journal.cut();
+    recorder.begin(id, encoded, keyed.cut(id, needsCuts), tip);
+    journal.snapshotsChanged();
     saved.recordingChanged(id);
     events.stateRecorded(id, state);
     deliveries.record(id, recorder::record);
@@ -325,7 +348,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
             "%s has given up on snapshot %s: %s".formatted(context.name(), id, reason),
             id));
     recorder.drop(id);
-    cuts.update(recorder::useOfCut);
+    releaseUnused();
     saved.recordingEnded(id);
     report(id, WireMessages.failed(reason));
     events.reportAfterReceipt(new ProcessEvent.SnapshotFailed<>(id, reason));
@@ -454,7 +477,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     givesUpAt.remove(id);
     saved.recordingEnded(id);
     recorder.decided(id);
-    cuts.update(recorder::useOfCut);
+    releaseUnused();
   }
 
   public Optional<LocalSnapshot<S, M>> part(SnapshotId id) {
@@ -492,17 +515,22 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   }
 
   /**
-   * Returns the next entries at a snapshot's cut. If there is no cut, the piece is empty or says
+   * Returns the next entries at a snapshot's cut, or of its journal. If there is no cut, the piece is empty or says
    * why it has failed.
    */
   public KeyedPiece.Builder piece(SnapshotId id, String after) throws Store.StoreException {
-    KeyedPiece.Builder piece = keyed.piece(id, after);
-    if (piece != null) {
-      return piece;
+    if (Export.isCursor(after)) {
+      return journal.export(after);
     }
-    boolean wasEmpty = cuts.isEmpty() || recorder.hadNoEntries(id);
-    return KeyedPiece.newBuilder()
-        .setFailed(wasEmpty ? "" : "too many later snapshots have been taken");
+    KeyedPiece.Builder piece = keyed.piece(id, after);
+    if (piece == null && (cuts.isEmpty() || recorder.hadNoEntries(id))) {
+      piece = KeyedPiece.newBuilder();
+    }
+    if (piece == null || (!recorder.has(id) && journal.hasExports())) {
+      return KeyedPiece.newBuilder().setFailed("too many later snapshots have been taken");
+    }
+    boolean isLast = piece.getContinuesAfter().isEmpty() && recorder.has(id);
+    return isLast ? piece.setContinuesAfter(journal.exportStart(recorder.tip(id))) : piece;
   }
 
   /**

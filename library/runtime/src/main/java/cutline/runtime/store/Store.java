@@ -1,5 +1,6 @@
 package cutline.runtime.store;
 
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -89,8 +90,45 @@ public interface Store extends AutoCloseable {
   /** From now on, makes calls fail instead of waiting. Any thread may call this. */
   default void stopWaiting() {}
 
+  /**
+   * Calls {@code visitor} for the first {@code limit} keys that start with {@code prefix}, in
+   * ascending order.
+   *
+   * @param from skips the keys below this one, which must start with the prefix, too
+   */
+  void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
+      throws StoreException;
+
   /** Calls {@code visitor} for each key that starts with {@code prefix}, in ascending order. */
-  void scan(String prefix, BiConsumer<String, byte[]> visitor) throws StoreException;
+  default void scan(String prefix, BiConsumer<String, byte[]> visitor) throws StoreException {
+    scan(prefix, prefix, Integer.MAX_VALUE, visitor);
+  }
+
+  /**
+   * Calls {@code visitor} for each of these keys that exists, in any order. A remote store needs
+   * only one round trip, so the values must fit into memory together.
+   */
+  default void get(List<String> keys, BiConsumer<String, byte[]> visitor) throws StoreException {
+    for (String wanted : keys) {
+      scan(
+          wanted,
+          wanted,
+          1,
+          (key, value) -> {
+            if (key.equals(wanted)) {
+              visitor.accept(key, value);
+            }
+          });
+    }
+  }
+
+  /**
+   * Returns why the store will soon be full, in a sentence; {@code null} if it won't, or can't tell.
+   * The process then refuses the new requests that would make its journal grow.
+   */
+  default @Nullable String whyNoRoom() {
+    return null;
+  }
 
   /** Returns whether a commit waits for a disk, so that it pays to commit more at once. */
   default boolean waitsForDisk() {

@@ -37,8 +37,26 @@ public enum StoreKey {
   CUT("cut ", OnRestore.KEEP),
   /** The values that keyed entries had before they changed, by cut. */
   OLD_VALUES("old ", OnRestore.KEEP),
-  /** Marks a process that has made a request to a service, so that each snapshot needs a cut. */
+  /**
+   * Marks a process that has made a request to a service with version 0.2.0, which kept notes of
+   * those in its cuts. Its snapshots without a cut can't be restored.
+   */
   HAS_CALLED_SERVICE("has called a service", OnRestore.KEEP),
+
+  /** The journal's counters. The journal's keys are short, because there may be billions. */
+  JOURNAL_HEAD("j head", OnRestore.KEEP),
+  /** The journal's branches, by their first position. A restore adds one. */
+  BRANCH("j b ", OnRestore.REWRITE),
+  /** The log of replies to clients, by position. */
+  REPLIES("j r ", OnRestore.KEEP),
+  /** The positions of the replies, by the client's key. */
+  REPLY_INDEX("j k ", OnRestore.KEEP),
+  /** The log of requests to services and their answers, by position. */
+  RECORDS("j s ", OnRestore.KEEP),
+  /** The requests to services that a restore has forgotten, by number. */
+  MAKING("j m ", OnRestore.KEEP),
+  /** Those that the state doesn't know, by their hash and their number. */
+  TWIN_INDEX("j t ", OnRestore.KEEP),
 
   /** While a restore changes the keyed state: its snapshot; empty if that had no keyed entries. */
   ROLLBACK("rollback", OnRestore.REWRITE),
@@ -97,6 +115,8 @@ public enum StoreKey {
     STATE("state"),
     /** Marks a part whose cut had keyed entries. */
     KEYED("keyed"),
+    /** What the state knew of the journal at the cut, if anything. */
+    TIP("tip"),
     /** Marks a finished part whose snapshot may be COMPLETE, so that a restore keeps it. */
     UNDECIDED("undecided"),
     /** The snapshot's tag, once it is COMPLETE. */
@@ -131,12 +151,21 @@ public enum StoreKey {
     }
   }
 
+  /** Starts all keys of the journal. */
+  public static final String JOURNAL = "j ";
+
+  /** Starts the keys that earlier versions refuse, such as {@link #NEEDS_0_2_0}. */
+  public static final String NEEDS = "keyed needs-Cutline-";
+
+  /** Marks a store with a journal. Version 0.2.0 would take all its clients' keys for new ones. */
+  public static final String NEEDS_0_3_0 = NEEDS + "0.3.0";
+
   /**
    * Marks a store that has had a state in several chunks, or a request. Version 0.1.0 would take
    * each chunk for a whole state, and never answer a request. But it refuses a store with this key,
    * which it reads as a corrupt part of the log.
    */
-  public static final String NEEDS_0_2_0 = "keyed needs-Cutline-0.2.0";
+  public static final String NEEDS_0_2_0 = NEEDS + "0.2.0";
 
   private static final StoreKey[] ALL = values();
 

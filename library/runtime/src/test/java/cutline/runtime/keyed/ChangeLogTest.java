@@ -48,7 +48,7 @@ class ChangeLogTest {
     void start() throws StoreException {
       buffered = new BufferedStore(store);
       keyed = new KeyedState(buffered, new Cuts(buffered, 100, _ -> {}), 1);
-      keyed.finishRestore(0);
+      keyed.finishRestore();
       keyed.convertRows();
       current = new TreeMap<>(committed);
       assertIsAsExpected();
@@ -69,7 +69,7 @@ class ChangeLogTest {
       KeyedState.beginRestore(buffered, id, true);
       current = new TreeMap<>(atCut);
       commit();
-      keyed.finishRestore(0);
+      keyed.finishRestore();
       assertIsAsExpected();
     }
 
@@ -154,7 +154,7 @@ class ChangeLogTest {
     Owner process = new Owner();
     process.writeRows(2_000);
     BufferedStore failedStart = new BufferedStore(process.store);
-    new KeyedState(failedStart, new Cuts(failedStart, 16, _ -> {}), 1).finishRestore(0);
+    new KeyedState(failedStart, new Cuts(failedStart, 16, _ -> {}), 1).finishRestore();
     assertThat(failedStart.isEmpty()).isTrue();
     assertThat(process.rows()).hasSize(2_000);
 

@@ -69,12 +69,12 @@ class KeyedCutsTest {
     commit();
     KeyedState.beginRestore(buffered, id, hadEntries);
     buffered.commit();
-    keyed.finishRestore(0);
+    keyed.finishRestore();
   }
 
   private void restart() throws Exception {
     keyed = load(buffered);
-    keyed.finishRestore(0);
+    keyed.finishRestore();
     keyed.cuts().update(each -> requireNonNull(uses.get(each)));
   }
 

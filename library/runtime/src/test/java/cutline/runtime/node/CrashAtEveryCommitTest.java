@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
+import cutline.runtime.wire.KeyedPiece;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.node.Purse.Coins;
@@ -137,12 +138,12 @@ class CrashAtEveryCommitTest {
     SnapshotResult<State, Coins> snapshot = world.run(60, transfers).settle().audit().getFirst();
     snapshots.add(snapshot);
     SnapshotId id = Objects.requireNonNull(snapshot.id());
-    CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
+    CompletableFuture<SortedMap<String, KeyedPiece>> fetched = new CompletableFuture<>();
     world.host("A").post(access -> access.fetchKeyedState(id, World.LONG, fetched));
     world.run(60, transfers).settle();
     assertThat(fetched).isCompleted();
     for (String name : List.of("A", "B", "C")) {
-      assertThat(KeyedEntries.parseFrom(fetched.resultNow().get(name)).getEntriesList())
+      assertThat(KeyedEntries.parseFrom(fetched.resultNow().get(name).getEntries()).getEntriesList())
           .extracting(KeyedEntry::getKey)
           .containsExactlyElementsOf(receipts(Objects.requireNonNull(snapshot.states().get(name))));
       Set<String> stored = new TreeSet<>();

@@ -49,6 +49,9 @@ final class Desk extends KeyedStateTest.Texts {
   /** The messages, answers, requests and timers whose handlers throw an error. */
   final Set<String> fatal = new HashSet<>();
 
+  /** Those whose handlers throw an exception. */
+  final Set<String> rejected = new HashSet<>();
+
   /** Those whose handlers have returned. */
   final List<String> handled = new ArrayList<>();
 
@@ -119,6 +122,8 @@ final class Desk extends KeyedStateTest.Texts {
   private void handle(String cause) {
     if (fatal.contains(cause)) {
       throw new StackOverflowError(cause);
+    } else if (rejected.contains(cause)) {
+      throw new IllegalArgumentException(cause);
     }
     handled.add(cause);
   }

@@ -28,10 +28,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FetchKeyedStateTest extends RestoreScene {
 
-  private final CompletableFuture<SortedMap<String, ByteString>> fetched = fetch(FIRST);
+  private final CompletableFuture<SortedMap<String, KeyedPiece>> fetched = fetch(FIRST);
 
-  private CompletableFuture<SortedMap<String, ByteString>> fetch(SnapshotId id) {
-    CompletableFuture<SortedMap<String, ByteString>> result = new CompletableFuture<>();
+  private CompletableFuture<SortedMap<String, KeyedPiece>> fetch(SnapshotId id) {
+    CompletableFuture<SortedMap<String, KeyedPiece>> result = new CompletableFuture<>();
     a.act(() -> a.access().fetchKeyedState(id, TIMEOUT, result));
     return result;
   }
@@ -78,7 +78,7 @@ class FetchKeyedStateTest extends RestoreScene {
     c.says(piece("", "", 7), piece("", "", 7));
 
     assertThat(fetched).isCompleted();
-    assertThat(KeyedEntries.parseFrom(fetched.resultNow().get("B")).getEntriesList())
+    assertThat(KeyedEntries.parseFrom(fetched.resultNow().get("B").getEntries()).getEntriesList())
         .map(KeyedEntry::getKey)
         .containsExactly("", "x", "y", "z");
   }
@@ -180,7 +180,7 @@ class FetchKeyedStateTest extends RestoreScene {
     NodeConfig config =
         NodeUnderTest.config("A", ChannelLimits.DEFAULT, new SnapshotLimits(16, 0, 0, limit));
     NodeUnderTest small = new NodeUnderTest(config, new FragileStore()).step();
-    CompletableFuture<SortedMap<String, ByteString>> result = new CompletableFuture<>();
+    CompletableFuture<SortedMap<String, KeyedPiece>> result = new CompletableFuture<>();
     small.act(() -> small.access().fetchKeyedState(FIRST, TIMEOUT, result));
     List.of("B", "C").forEach(peer -> PlayedPeer.connected(small, peer).says(piece("", "", 7)));
 

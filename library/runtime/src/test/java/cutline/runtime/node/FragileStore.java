@@ -5,6 +5,7 @@ import cutline.runtime.network.Connection;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.store.Batch;
 import cutline.runtime.store.Store;
+import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -26,6 +27,8 @@ public final class FragileStore implements Store {
   public long largestCommit;
 
   public int scans;
+  int lookUps;
+  boolean failsLookUps;
 
   private final Store durable;
   private int crashBefore;
@@ -164,13 +167,27 @@ public final class FragileStore implements Store {
   }
 
   @Override
-  public void scan(String prefix, BiConsumer<String, byte[]> visitor) {
+  public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor) {
     scans++;
     try {
-      durable.scan(prefix, visitor);
+      durable.scan(prefix, from, limit, visitor);
     } catch (StoreException e) {
       throw new AssertionError(e);
     }
+  }
+
+  @Override
+  public void scan(String prefix, BiConsumer<String, byte[]> visitor) {
+    scan(prefix, prefix, Integer.MAX_VALUE, visitor);
+  }
+
+  @Override
+  public void get(List<String> keys, BiConsumer<String, byte[]> visitor) throws StoreException {
+    lookUps++;
+    if (failsLookUps) {
+      throw new StoreException("a block is damaged");
+    }
+    durable.get(keys, visitor);
   }
 
   @Override

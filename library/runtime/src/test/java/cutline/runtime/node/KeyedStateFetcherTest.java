@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
+import cutline.runtime.wire.KeyedPiece;
 import cutline.runtime.wire.KeyedEntries;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +41,7 @@ class KeyedStateFetcherTest {
         .post(access ->
             access.keyedState("book", String.class).keySet().removeIf(key -> key.endsWith("7")));
 
-    CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
+    CompletableFuture<SortedMap<String, KeyedPiece>> fetched = new CompletableFuture<>();
     world.host("A").post(access -> access.fetchKeyedState(id, World.LONG, fetched));
     World.Mix noFaults = new World.Mix(0, 0, 0, 0, 0);
     world.run(10, noFaults).cut("A", "B");
@@ -49,7 +50,7 @@ class KeyedStateFetcherTest {
     world.run(300, new World.Mix(0, 0, 50, 0, 0)).settle();
 
     assertThat(fetched).isCompleted();
-    assertThat(KeyedEntries.parseFrom(fetched.resultNow().get("B")).getEntriesList())
+    assertThat(KeyedEntries.parseFrom(fetched.resultNow().get("B").getEntries()).getEntriesList())
         .extracting(entry -> entry.getKey().substring("book ".length()))
         .isEqualTo(keys);
   }

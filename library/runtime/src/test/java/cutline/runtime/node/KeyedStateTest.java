@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
+import cutline.runtime.wire.KeyedPiece;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Sender;
@@ -194,13 +195,13 @@ class KeyedStateTest {
 
   /** Fetches the entries of a snapshot, and runs an action after each piece. */
   private SortedMap<String, String> fetch(SnapshotId id, Runnable meanwhile) throws Exception {
-    CompletableFuture<SortedMap<String, ByteString>> fetched = new CompletableFuture<>();
+    CompletableFuture<SortedMap<String, KeyedPiece>> fetched = new CompletableFuture<>();
     engine.post(access -> access.fetchKeyedState(id, TIMEOUT, fetched));
     while (!fetched.isDone()) {
       meanwhile.run();
     }
     SortedMap<String, String> entries = new TreeMap<>();
-    KeyedEntries.parseFrom(fetched.join().getOrDefault("A", ByteString.EMPTY))
+    KeyedEntries.parseFrom(fetched.join().getOrDefault("A", KeyedPiece.getDefaultInstance()).getEntries())
         .getEntriesList()
         .forEach(each -> entries.put(each.getKey().substring(5), each.getValue().toStringUtf8()));
     return entries;

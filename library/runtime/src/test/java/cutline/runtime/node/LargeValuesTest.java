@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
+import cutline.runtime.journal.EntrySource;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.wire.ProcessPart;
 import java.util.Map;
@@ -81,7 +82,7 @@ class LargeValuesTest {
     }
     FragileStore store = new FragileStore();
 
-    StoredProcess.create(store, "bank", ChannelOrder.FIFO, part.build());
+    StoredProcess.create(store, "bank", ChannelOrder.FIFO, part.build(), EntrySource.EMPTY);
 
     assertThat(Map.of("state", store.count("state"), "replay", store.count("replay")))
         .isEqualTo(Map.of("state", 3, "replay", 3));

@@ -206,9 +206,9 @@ class ObserverTest {
           }
 
           @Override
-          public void scan(String prefix, BiConsumer<String, byte[]> visitor)
+          public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
               throws StoreException {
-            store.scan(prefix, visitor);
+            store.scan(prefix, from, limit, visitor);
           }
 
           @Override
@@ -235,9 +235,9 @@ class ObserverTest {
           }
 
           @Override
-          public void scan(String prefix, BiConsumer<String, byte[]> visitor)
+          public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
               throws StoreException {
-            store.scan(prefix, visitor);
+            store.scan(prefix, from, limit, visitor);
           }
 
           @Override

@@ -8,6 +8,7 @@ import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.Topology;
+import cutline.runtime.journal.EntrySource;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeConfig.Probes;
@@ -77,7 +78,7 @@ final class Rollout {
   }
 
   /** Fills these initial members' stores as if from a saved snapshot. */
-  Rollout fill(String initialMembers) throws Store.StoreException {
+  Rollout fill(String initialMembers) throws Exception {
     for (String name : names(initialMembers)) {
       byte[] state = codec.encodeState(new Purse(SHARE, Purse.Habit.KEEP).capture());
       ProcessPart part =
@@ -85,7 +86,7 @@ final class Rollout {
               .setProcess(name)
               .setLocal(LocalSnapshot.newBuilder().setState(ByteString.copyFrom(state)))
               .build();
-      StoredProcess.create(store(name), SystemName.of(system, "B.1.1"), ChannelOrder.FIFO, part);
+      StoredProcess.create(store(name), SystemName.of(system, "B.1.1"), ChannelOrder.FIFO, part, EntrySource.EMPTY);
     }
     return this;
   }

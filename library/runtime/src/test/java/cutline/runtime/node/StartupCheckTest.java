@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
+import cutline.runtime.journal.EntrySource;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.channel.Backoff;
@@ -403,7 +404,7 @@ class StartupCheckTest {
     part.getLocalBuilder()
         .setState(ByteString.copyFrom(store.get(StoreKey.STATE.key())))
         .addChannels(channel);
-    StoredProcess.create(filled, "bank", ChannelOrder.FIFO, part.build());
+    StoredProcess.create(filled, "bank", ChannelOrder.FIFO, part.build(), EntrySource.EMPTY);
     NodeConfig config = NodeUnderTest.config("B", 2).forLibrary(Probes.PEERS);
     b = NodeUnderTest.probing(config, filled.moved(), isObserved ? (_, _) -> {} : null);
     verifies("A");

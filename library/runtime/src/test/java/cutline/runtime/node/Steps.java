@@ -13,7 +13,7 @@ final class Steps {
   /** Removes and returns the mail that the next step would handle. */
   static List<Mail> drain(Engine<?, ?> engine) {
     List<Mail> mail = new ArrayList<>();
-    engine.mailbox().drain(mail::add);
+    engine.mailbox().drain(_ -> {}, mail::add);
     return mail;
   }
 

@@ -9,6 +9,7 @@ import cutline.core.ChannelOrder;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.Topology;
+import cutline.runtime.journal.EntrySource;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.node.Purse.Coins;
 import cutline.runtime.node.Purse.State;
@@ -105,7 +106,7 @@ class StoredProcessTest {
     FragileStore store = new FragileStore();
     assertThat(StoredProcess.systemOf(store)).isEmpty();
     assertThatThrownBy(() -> StoredProcess.read(store)).hasMessageContaining("doesn't contain");
-    StoredProcess.create(store, "bank", order, part.build());
+    StoredProcess.create(store, "bank", order, part.build(), EntrySource.EMPTY);
     assertThat(StoredProcess.systemOf(store)).hasValue("bank");
     return new NodeUnderTest(
             NodeConfig.of("bank", "A", Topology.complete(List.of("A", "B"), order)), store)
@@ -134,6 +135,6 @@ class StoredProcessTest {
     }
     ProcessPart.Builder part =
         ProcessPart.newBuilder().setProcess("A").setEntries(entries.build().toByteString());
-    StoredProcess.create(store, "bank", ChannelOrder.FIFO, part.build());
+    StoredProcess.create(store, "bank", ChannelOrder.FIFO, part.build(), EntrySource.EMPTY);
   }
 }

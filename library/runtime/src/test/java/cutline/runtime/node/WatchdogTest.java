@@ -62,7 +62,7 @@ class WatchdogTest {
     public void commit(Batch batch) {}
 
     @Override
-    public void scan(String prefix, BiConsumer<String, byte[]> visitor) {}
+    public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor) {}
 
     @Override
     public void close() {}

@@ -1,0 +1,375 @@
+package cutline.runtime.journal;
+
+import static cutline.runtime.journal.MakingTable.NONE;
+
+import com.google.protobuf.ByteString;
+import cutline.runtime.EngineRefusedException;
+import cutline.runtime.saved.JournalChunk;
+import cutline.runtime.saved.Making;
+import cutline.runtime.saved.Settlement;
+import cutline.runtime.store.StoreKey;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests to services, and their answers. A <i>making</i> is one request from the call that
+ * makes it to its answer, so a poll that is made twice on purpose has two. If a restore forgets a
+ * making, and the application makes the same request again, that is its <i>twin</i>. A twin
+ * continues the making, with its id, its time and its answer.
+ *
+ * <p>Most makings are never forgotten, so they are only appended to a log, and only while there is
+ * a snapshot. A restore moves the records that it forgets into the {@link MakingTable}, where they
+ * can be found and changed. <b>Invariant:</b> after {@link #moveForgotten}, the state knows every
+ * record in the log.
+ */
+public final class Makings {
+
+  /**
+   * A request to a service.
+   *
+   * @param number names the making
+   * @param time when it was first made, in nanoseconds since 1970
+   */
+  public record Request(long number, String service, String id, ByteString message, long time) {}
+
+  /** A listed request. {@code answer} is {@code null} if the journal has none. */
+  public record Forgotten(Request request, @Nullable ByteString answer) {}
+
+  /** Returns the id that the running program gives a stored request; {@code null} if unknown. */
+  public interface Identifier {
+    @Nullable String id(String service, String key, ByteString message);
+  }
+
+  private final Timeline timeline;
+  private final Retention retention;
+  private final Log<Making> log;
+  private final MakingTable table;
+
+  /** The makings that the state has made, and whose recorded answers it hasn't had. */
+  private final Set<Long> awaited = new HashSet<>();
+
+  // The sizes of the table.
+  private long rows;
+  private long rowBytes;
+  private long listed;
+
+  Makings(JournalStore store, Timeline timeline, Retention retention) {
+    this.timeline = timeline;
+    this.retention = retention;
+    table = new MakingTable(store, timeline);
+    log =
+        new Log<>(
+            store,
+            timeline,
+            StoreKey.RECORDS,
+            timeline.head().getRecordsBuilder(),
+            JournalChunk.Builder::addRecords);
+  }
+
+  Log<Making> log() {
+    return log;
+  }
+
+  MakingTable table() {
+    return table;
+  }
+
+  long rows() {
+    return rows;
+  }
+
+  long rowBytes() {
+    return rowBytes;
+  }
+
+  long listed() {
+    return listed;
+  }
+
+  private Fate fate(Making row) {
+    return new Fate(row, timeline.known());
+  }
+
+  // What the application does.
+
+  /** Records a request. The result has another id and time if the request is a twin. */
+  public Request make(String service, String id, ByteString message, long time) {
+    // The lower numbers are for the requests that have come from elsewhere.
+    long number = Math.max(timeline.head().getLastMaking(), Ids.MAX_NUMBER) + 1;
+    timeline.head().setLastMaking(number);
+    Making twin = table.twin(Ids.hash(id));
+    if (twin == null) {
+      Request request = new Request(number, service, id, message, time);
+      record(describe(Making.newBuilder(), request).build());
+      return request;
+    }
+    Making made =
+        twin.toBuilder().setMessage(message).addMade(timeline.position()).clearTwinHash().build();
+    replace(twin, made);
+    if (fate(made).hasAnswer() && awaited.add(made.getNumber())) {
+      timeline.changed(() -> awaited.remove(made.getNumber()));
+    }
+    return request(made);
+  }
+
+  private void record(Making record) {
+    if (timeline.hasSnapshots()) {
+      log.append(record);
+    }
+  }
+
+  /** Returns whether an open request has a recorded answer, so that nobody must ask its service. */
+  public boolean hasAnswer(long number) {
+    return awaited.contains(number);
+  }
+
+  /** Returns the answer of a request that {@link #hasAnswer}; {@code null} if it was dropped. */
+  public @Nullable ByteString answer(long number) {
+    return fate(table.get(number)).answer();
+  }
+
+  /**
+   * Records that a request has been answered.
+   *
+   * @param answer the service's answer; {@code null} if the request has got its recorded one
+   * @param isHeld whether the application hasn't accepted the answer yet. An operator may then drop
+   *     or discard it, so the making gets a row
+   */
+  public void answered(Request request, @Nullable ByteString answer, boolean isHeld) {
+    awaited.remove(request.number());
+    if (answer != null && !isHeld) {
+      record(Making.newBuilder().setNumber(request.number()).setAnswer(answer).build());
+      return;
+    }
+    change(
+        request.number(),
+        row -> {
+          describe(row, request).addAnswered(timeline.position());
+          return answer == null ? row : row.setAnswer(answer);
+        });
+  }
+
+  /** Ends a listed request. A later twin gets {@code answer}. */
+  public void settle(long number, String id, ByteString answer) {
+    requireListed(number, id);
+    change(number, row -> row.addSettlements(settlement(answer, retention.time())));
+  }
+
+  Settlement settlement(ByteString answer, long time) {
+    return Settlement.newBuilder()
+        .setPosition(timeline.position())
+        .setAnswer(answer)
+        .setTime(time)
+        .setRunningTime(retention.runningTime())
+        .build();
+  }
+
+  // What an operator does.
+
+  /** Returns the listed requests, in the order in which they were made. */
+  public Page<Forgotten> forgotten(long from) {
+    if (listed == 0) {
+      return new Page<>(List.of(), Page.END);
+    }
+    NavigableMap<Long, Making> page = table.page(from);
+    List<Forgotten> found =
+        page.values().stream()
+            .filter(row -> fate(row).isListed())
+            .map(row -> new Forgotten(request(row), row.hasAnswer() ? row.getAnswer() : null))
+            .toList();
+    return new Page<>(found, page.isEmpty() ? Page.END : page.lastKey() + 1);
+  }
+
+  /** Returns the request of an answer that was held; {@code null} if the journal doesn't have it. */
+  public @Nullable Request held(String service, long number) {
+    Making row = rows == 0 || number <= 0 ? NONE : table.get(number);
+    return row.getService().equals(service) && row.hasMessage() ? request(row) : null;
+  }
+
+  /** Records that a {@link #held} answer must never be delivered. */
+  public void drop(long number) {
+    change(number, row -> row.setIsDropped(true));
+  }
+
+  /** Forgets a {@link #held} answer, because its request is open again. */
+  public void reopen(long number) {
+    change(number, Makings::withoutAnswer);
+    if (fate(table.get(number)).hasAnswer()) { // A settlement stands.
+      awaited.add(number);
+    }
+  }
+
+  /** Forgets the answer of a listed request, so that a twin asks the service. */
+  public void discardAnswer(long number, String id) {
+    requireListed(number, id);
+    change(number, Makings::withoutAnswer);
+  }
+
+  private static Making.Builder withoutAnswer(Making.Builder row) {
+    return row.clearAnswer().clearAnswered().clearIsDropped();
+  }
+
+  private void requireListed(long number, String id) {
+    Making row = number <= 0 ? NONE : table.get(number);
+    if (!row.getId().equals(id) || !fate(row).isListed()) {
+      throw new EngineRefusedException(
+          EngineRefusedException.Kind.NOT_FOUND,
+          "the request %s isn't forgotten here: it may have been made again, or settled"
+              .formatted(id));
+    }
+  }
+
+  // What a start or a restore does. These methods commit after each page.
+
+  /** Moves the records that the state doesn't know from the log into the table. */
+  void moveForgotten(Runnable commit) {
+    Known known = timeline.known();
+    for (var page = log.page(known.nextUnknown(1)); !page.isEmpty(); ) {
+      long next = known.nextUnknown(page.lastKey() + 1);
+      page.keySet().removeIf(known::has);
+      table.fetch(
+          page.values().stream()
+              .flatMap(stored -> stored.chunk().getRecordsList().stream())
+              .map(Making::getNumber)
+              .toList());
+      page.forEach((position, stored) -> {
+        stored.chunk().getRecordsList().forEach(record -> merge(record, position));
+        log.delete(position, stored);
+      });
+      commit.run();
+      page = log.page(next);
+    }
+  }
+
+  private void merge(Making record, long position) {
+    change(
+        record.getNumber(),
+        row ->
+            record.hasAnswer()
+                ? row.mergeFrom(record).addAnswered(position)
+                : row.mergeFrom(record).addMade(position));
+  }
+
+  /**
+   * Counts the rows, and indexes those that the state doesn't know, under the hash that the running
+   * program gives them. That hash may have changed, for example because a field was renamed.
+   *
+   * @param open the makings that are open in the state
+   */
+  void review(Identifier identifier, Set<Long> open, Runnable commitIfLarge) {
+    rows = 0;
+    rowBytes = 0;
+    listed = 0;
+    for (var page = table.page(0); !page.isEmpty(); page = table.page(page.lastKey() + 1)) {
+      for (Making row : page.values()) {
+        count(row, 1);
+        Fate fate = fate(row);
+        Making.Builder reviewed = row.toBuilder().clearTwinHash();
+        if (!fate.isKnown()) {
+          reviewed.setTwinHash(currentHash(row, identifier));
+          table.addToFilter(reviewed.getTwinHash());
+        } else if (fate.hasAnswer() && open.contains(row.getNumber())) {
+          awaited.add(row.getNumber());
+        } else if (fate.hasAnswer() && !timeline.known().hasAny(row.getAnsweredList())) {
+          reviewed.addAnswered(timeline.position()); // It has had an answer without a record.
+        }
+        replace(row, reviewed.build());
+      }
+      commitIfLarge.run();
+    }
+  }
+
+  private static String currentHash(Making row, Identifier identifier) {
+    String id =
+        row.hasMessage()
+            ? identifier.id(row.getService(), Ids.key(row.getId()), row.getMessage())
+            : null;
+    if (id == null && !row.getTwinHash().isEmpty()) {
+      return row.getTwinHash();
+    }
+    return Ids.hash(Objects.requireNonNullElse(id, row.getId()));
+  }
+
+  // Garbage.
+
+  /** Deletes some of the records that no restore can forget. Returns whether there may be more. */
+  boolean trimLog() {
+    var page = log.page(0).headMap(timeline.horizon(), false);
+    page.forEach(log::deleteOldest);
+    return !page.isEmpty();
+  }
+
+  /**
+   * Deletes what is no longer needed of the next rows, and returns where to continue. A request may
+   * contain a card, so a settled one loses its message as soon as no restore can list it again. Its
+   * hash and its settlement stay as long as a reply does, for a client that comes back late. That
+   * hash can't follow a later rename.
+   */
+  long sweep(long from) {
+    NavigableMap<Long, Making> page = table.page(from);
+    long horizon = timeline.horizon();
+    for (Making row : page.values()) {
+      Settlement settlement = fate(row).finalSettlement(horizon);
+      if (settlement == null) {
+        replace(row, fate(row).isOver(horizon) ? NONE : row);
+      } else if (retention.remaining(settlement.getTime(), settlement.getRunningTime()) <= 0) {
+        replace(row, NONE);
+      } else {
+        Making.Builder rest = withoutAnswer(row.toBuilder()).clearMessage().clearSettlements();
+        replace(row, rest.addSettlements(settlement).build());
+      }
+    }
+    return page.size() < JournalStore.PAGE ? Page.END : page.lastKey() + 1;
+  }
+
+  // Rows.
+
+  void change(long number, UnaryOperator<Making.Builder> change) {
+    Making old = table.get(number);
+    replace(old, change.apply(old.toBuilder().setNumber(number)).build());
+  }
+
+  private void replace(Making old, Making changed) {
+    if (!changed.equals(old)) {
+      table.replace(Math.max(old.getNumber(), changed.getNumber()), old, changed);
+      Consumer<Integer> counter =
+          sign -> {
+            count(old, -sign);
+            count(changed, sign);
+          };
+      counter.accept(1);
+      timeline.changed(() -> counter.accept(-1));
+    }
+  }
+
+  private void count(Making row, int sign) {
+    if (row.getNumber() != 0) {
+      rows += sign;
+      rowBytes += (long) sign * row.getSerializedSize();
+      listed += fate(row).isListed() ? sign : 0;
+    }
+  }
+
+  private static Making.Builder describe(Making.Builder row, Request request) {
+    return row.setNumber(request.number())
+        .setService(request.service())
+        .setId(request.id())
+        .setMessage(request.message())
+        .setTime(request.time());
+  }
+
+  private static Request request(Making row) {
+    return new Request(
+        row.getNumber(), row.getService(), row.getId(), row.getMessage(), row.getTime());
+  }
+
+  void seal() {
+    log.seal(0, (_, _) -> {});
+  }
+}
