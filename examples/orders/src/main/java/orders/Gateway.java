@@ -28,11 +28,16 @@ public record Gateway(HttpClient client, URI provider) implements Service<Messag
     };
   }
 
+  /** Some providers take only 36 characters. An id ends in its hash, which is unique by itself. */
+  public static String shortId(String id) {
+    return id.substring(id.length() - 32);
+  }
+
   /** Returns whether the provider has accepted the request, or throws if it hasn't decided. */
   private boolean post(String path, String id, String order, String card) throws Exception {
     var request =
         HttpRequest.newBuilder(provider.resolve(path))
-            .header("Idempotency-Key", id)
+            .header("Idempotency-Key", shortId(id))
             .POST(BodyPublishers.ofString(order + " " + card));
     int status = client.send(request.build(), BodyHandlers.discarding()).statusCode();
     if (status != 200 && status != 402) {

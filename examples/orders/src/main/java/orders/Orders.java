@@ -37,7 +37,7 @@ public final class Orders implements Application<Integer, Message> {
       context.setTimer(key, context.now().plus(timeout));
       context.send("stock", new Reserve(key));
     } else {
-      context.reply(key, new Done(known.status())); // The node keeps a reply for only a day.
+      context.reply(key, new Done(known.status())); // The node keeps a reply for only 60 days.
     }
   }
 

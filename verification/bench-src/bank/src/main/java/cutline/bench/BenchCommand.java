@@ -77,6 +77,10 @@ public final class BenchCommand implements Callable<Integer> {
               "idempotent requests with an outside call, compared with DBOS Transact",
               RequestComparison::measure),
           new Benchmark(
+              List.of("journal"),
+              "the same with ten million kept keys, and their cost in disk and at a start (slow)",
+              FullJournal::measure),
+          new Benchmark(
               List.of("peers.flink"),
               "snapshots compared with Apache Flink's checkpoints",
               FlinkComparison::measure),

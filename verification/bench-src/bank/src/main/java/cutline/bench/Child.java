@@ -26,8 +26,13 @@ final class Child implements AutoCloseable {
     this(System.getProperty("java.class.path", ""), main.getName(), arguments);
   }
 
+  /** {@code flags} override this JVM's. */
+  Child(List<String> flags, Class<?> main, Object... arguments) throws IOException {
+    this(main.getName(), java(flags, System.getProperty("java.class.path", ""), main.getName(), arguments));
+  }
+
   Child(String classPath, String main, Object... arguments) throws IOException {
-    this(main, java(classPath, main, arguments).redirectError(ProcessBuilder.Redirect.INHERIT));
+    this(main, java(List.of(), classPath, main, arguments));
   }
 
   Child(String name, ProcessBuilder program) throws IOException {
@@ -35,15 +40,16 @@ final class Child implements AutoCloseable {
     this.process = program.start();
   }
 
-  private static ProcessBuilder java(String classPath, String main, Object... arguments) {
+  private static ProcessBuilder java(List<String> flags, String classPath, String main, Object... arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     // These flags are tuned for Cutline's commands.
     command.removeIf(flag -> flag.startsWith("-XX:AOTCache=") || flag.startsWith("-XX:Tier3"));
+    command.addAll(flags);
     command.addAll(List.of("-cp", classPath, main));
     Stream.of(arguments).map(String::valueOf).forEach(command::add);
-    return new ProcessBuilder(command);
+    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
   }
 
   void tell(String line) throws IOException {
@@ -87,8 +93,12 @@ final class Child implements AutoCloseable {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
+  void kill() {
+    var _ = process.destroyForcibly().onExit().join();
+  }
+
   @Override
   public void close() {
-    var _ = process.destroyForcibly().onExit().join();
+    kill();
   }
 }

@@ -16,34 +16,37 @@ final class RequestComparison {
   private RequestComparison() {}
 
   static void measure(Setting setting) throws Exception {
-    List<Child> shops = new ArrayList<>();
     try (PostgresCluster server = StoreComparison.startServer(setting)) {
-      try {
-        shops.add(new Child(LibraryShop.class, StoreComparison.newDatabase(server, "cutline")));
-        Path dbos = PeerJar.find("dbos");
-        if (dbos != null) {
-          shops.add(
-              new Child(
-                  System.getProperty("java.class.path") + File.pathSeparator + dbos,
-                  "cutline.peers.dbos.DbosShop",
-                  StoreComparison.newDatabase(server, "dbos")));
-        }
-        compare(setting, shops);
-      } finally {
-        shops.forEach(Child::close);
-      }
+      Child own = new Child(LibraryShop.class, StoreComparison.newDatabase(server, "cutline"));
+      besideDbos(setting, "requests", server, own);
     }
   }
 
-  private static void compare(Setting setting, List<Child> shops) throws Exception {
+  /** Compares a shop with DBOS, if that has been built, and then closes it. */
+  static void besideDbos(Setting setting, String name, PostgresCluster server, Child own)
+      throws Exception {
+    List<Child> shops = new ArrayList<>(List.of(own));
+    try {
+      Path dbos = PeerJar.find("dbos");
+      if (dbos != null) {
+        shops.add(
+            new Child(
+                System.getProperty("java.class.path") + File.pathSeparator + dbos,
+                "cutline.peers.dbos.DbosShop",
+                StoreComparison.newDatabase(server, "dbos")));
+      }
+      compare(setting, name, shops);
+    } finally {
+      shops.forEach(Child::close);
+    }
+  }
+
+  private static void compare(Setting setting, String name, List<Child> shops) throws Exception {
     for (int round = 0; round < WARM_UP_ROUNDS; round++) {
       for (Child shop : shops) {
         var _ = shop.ask("many");
       }
     }
-    Child own = shops.getFirst();
-    long keys = own.ask("check");
-    long heap = own.ask("heap");
     for (String clients : List.of("many", "one")) {
       List<Rounds> delays = new ArrayList<>();
       List<Callable<Double>> sides = new ArrayList<>();
@@ -56,28 +59,24 @@ final class RequestComparison {
           return rate;
         });
       }
-      print(setting, clients + ".rate", Rounds.alternate(setting.each().toSeconds(), sides), "1/s");
-      print(setting, clients + ".delay", delays, "us");
+      print(setting, name + "." + clients + ".rate", Rounds.alternate(setting.each().toSeconds(), sides), "1/s");
+      print(setting, name + "." + clients + ".delay", delays, "us");
     }
     for (Child shop : shops) {
       var _ = shop.ask("check");
     }
-    long added = own.ask("check") - keys;
-    setting
-        .figures()
-        .print("requests.bytes-per-key", (double) (own.ask("heap") - heap) / added, "count", added);
   }
 
   /** Prints each side's figure, and then Cutline's divided by that of DBOS. */
   private static void print(Setting setting, String what, List<Rounds> sides, String unit) {
     for (int i = 0; i < sides.size(); i++) {
-      setting.figures().print("requests.%s.%s".formatted(what, NAMES.get(i)), sides.get(i), unit);
+      setting.figures().print(what + "." + NAMES.get(i), sides.get(i), unit);
     }
     if (sides.size() > 1) {
       setting
           .figures()
           .print(
-              "requests.%s.ratio".formatted(what), sides.get(0).dividedBy(sides.get(1)), "ratio");
+              what + ".ratio", sides.get(0).dividedBy(sides.get(1)), "ratio");
     }
   }
 }

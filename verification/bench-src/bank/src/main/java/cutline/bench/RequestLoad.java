@@ -1,6 +1,5 @@
 package cutline.bench;
 
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -21,6 +20,11 @@ public final class RequestLoad {
 
     /** Returns the sum of all accounts' orders. */
     long orders() throws Exception;
+
+    /** Carries out a command that only this shop has, and returns a number. */
+    default long obey(String command) throws Exception {
+      throw new IllegalArgumentException("unknown command: " + command);
+    }
   }
 
   public static final int ACCOUNTS = 10_000;
@@ -31,10 +35,12 @@ public final class RequestLoad {
 
   private final Shop shop;
   private final Recorder delays = new Recorder(2);
+  private final long earlierOrders;
   private long orders;
 
-  public RequestLoad(Shop shop) {
+  public RequestLoad(Shop shop) throws Exception {
     this.shop = shop;
+    earlierOrders = shop.orders();
   }
 
   /** The outside call. It answers at once, so that we measure only what surrounds it. */
@@ -51,9 +57,8 @@ public final class RequestLoad {
             case "many" -> rate(CLIENTS);
             case "one" -> rate(1);
             case "delay" -> delays.getIntervalHistogram().getValueAtPercentile(50);
-            case "heap" -> heap();
             case "check" -> check();
-            default -> throw new IllegalArgumentException("unknown command: " + command);
+            default -> shop.obey(command);
           };
       IO.println(answer);
     }
@@ -78,21 +83,16 @@ public final class RequestLoad {
     return Math.round(customers.done() * 1e9 / (System.nanoTime() - start));
   }
 
-  private static long heap() {
-    ManagementFactory.getMemoryMXBean().gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-  }
-
   /** Returns the number of orders so far, after checking that each has taken effect once. */
   private long check() throws Exception {
     String key = UUID.randomUUID().toString();
     orders++;
     if (!shop.order(key, 0).equals(shop.order(key, 0))
-        || shop.orders() != orders
+        || shop.orders() - earlierOrders != orders
         || CHARGES.sum() != orders) {
       throw new IllegalStateException(
           "%d orders were placed, but %d were counted and %s charged, or a repeat got a new receipt"
-              .formatted(orders, shop.orders(), CHARGES));
+              .formatted(orders, shop.orders() - earlierOrders, CHARGES));
     }
     return orders;
   }

@@ -70,6 +70,13 @@ final class Audit {
     };
   }
 
+  /** Returns the ids of the charges whose answer this snapshot has certainly had. */
+  Set<String> answered(Provider provider) {
+    Set<String> ids = new HashSet<>(provider.charges.keySet());
+    ids.removeIf(id -> orders.get(provider.charges.get(id)) != Status.PAID);
+    return ids;
+  }
+
   /** Every seat is in one place, and every open order waits for exactly one thing. */
   void checkExactness() {
     long taken = orders(Status.CHARGING, Status.PAID).size() + seatsInFlight();
@@ -103,6 +110,7 @@ final class Audit {
    * @param forgotten the ids that the nodes listed before the snapshot
    */
   void checkMoney(Provider provider, Map<String, String> earlier, Set<String> forgotten) {
+    assertThat(provider.paidTwice).as("ids that came again after their answer").isEmpty();
     Collection<String> charged = List.copyOf(provider.charges.values());
     assertThat(charged).as("charged orders").doesNotHaveDuplicates();
     assertThat(List.copyOf(provider.refunds.values()))

@@ -48,6 +48,7 @@ class RequestsIT {
   private final Queue<Reply> replies = new ConcurrentLinkedQueue<>();
   private final List<Restore> restores = new ArrayList<>();
   private final List<FutureTask<?>> clients = new ArrayList<>();
+  private final Set<String> forgottenByProvider = new HashSet<>();
   private volatile boolean isOpen = true;
   private Set<String> forgotten = Set.of();
   private Provider provider;
@@ -88,6 +89,7 @@ class RequestsIT {
             "doubled answers",
             "refunds",
             "forgotten charges",
+            "answers that only the journal had",
             "snapshots with unanswered requests",
             "snapshots with seats in flight");
   }
@@ -228,6 +230,10 @@ class RequestsIT {
   }
 
   private void restore(Audit target, Fault fault) throws Exception {
+    // The provider must have forgotten some of the ids that the restored state will need again.
+    Set<String> later = audit().answered(provider);
+    later.removeAll(target.answered(provider));
+    until("the provider forgets", () -> later, ids -> ids.stream().allMatch(provider::isForgotten));
     long start = System.nanoTime();
     var outcome = inBackground(() -> ask("orders", "restore " + target.snapshot.id()));
     Thread.sleep(random.nextInt(1 << random.nextInt(8)));
@@ -237,6 +243,7 @@ class RequestsIT {
             ? "restores"
             : "restores refused or with an unknown outcome");
     audit();
+    forgottenByProvider.addAll(later);
     restores.add(new Restore(target, start, System.nanoTime()));
   }
 
@@ -266,6 +273,7 @@ class RequestsIT {
     var audit = new Audit(GlobalSnapshot.load(file, Message.CODEC));
     audit.checkExactness();
     audit.checkMoney(provider, charges, forgotten);
+    provider.forgetSoon(audit.answered(provider));
     if (audit.snapshot.unanswered().stream().anyMatch(each -> each.service() != null)) {
       count("snapshots with unanswered requests");
     }
@@ -309,6 +317,8 @@ class RequestsIT {
         assertThat(forgotten).as("the refund of an order that isn't canceled").contains(id);
       }
     });
+    forgottenByProvider.retainAll(last.answered(provider));
+    forgottenByProvider.forEach(_ -> count("answers that only the journal had"));
     checkReplies(last);
     assertThat(shop.log())
         .noneMatch(line -> line.contains("SEVERE") && !line.contains("another process"));

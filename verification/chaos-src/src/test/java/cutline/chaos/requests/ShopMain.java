@@ -57,7 +57,7 @@ public final class ShopMain {
           exchange -> {
             try {
               Provider.respond(exchange, 200, obey(node, Provider.body(exchange).split(" ", -1)));
-            } catch (CompletionException e) {
+            } catch (CompletionException | IOException e) {
               Provider.respond(exchange, 503, e.toString());
             }
           });
@@ -102,7 +102,7 @@ public final class ShopMain {
       case "snapshot" -> node.snapshot(Duration.ofSeconds(10)).join().save(Path.of(command[1]));
       case "restore" -> node.restore(command[1]).join();
       case "forgotten" -> {
-        return node.forgotten().join().stream().map(Request::id).collect(joining(" "));
+        return node.forgotten().join().stream().map(Request::id).map(Gateway::shortId).collect(joining(" "));
       }
       default -> throw new IllegalArgumentException(command[0]);
     }
