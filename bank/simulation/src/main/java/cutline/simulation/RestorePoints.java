@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
-import cutline.runtime.wire.KeyedPiece;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
+import cutline.runtime.wire.KeyedPiece;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -115,7 +115,11 @@ final class RestorePoints {
         .states()
         .forEach((name, state) -> {
           Map<String, String> actual =
-              entries(fetched.resultNow().getOrDefault(name, KeyedPiece.getDefaultInstance()).getEntries());
+              entries(
+                  fetched
+                      .resultNow()
+                      .getOrDefault(name, KeyedPiece.getDefaultInstance())
+                      .getEntries());
           if (!actual.equals(KeyedDigits.of(state))) {
             throw Law.KEYED_STATE_EXACT.broken(
                 "in snapshot %s, %s has the keyed state %s instead of %s",

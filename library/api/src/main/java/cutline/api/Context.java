@@ -46,8 +46,7 @@ public interface Context<M> {
    *     application may decide on the same effect again, and must then use the same key and
    *     message. So derive both from the client's request, never from a counter, a clock or chance
    * @throws RefusedException if the service has too many unanswered requests, or the disk is nearly
-   *     full. As with {@link
-   *     #send}, requests from {@link Application#deliver} are never refused
+   *     full. As with {@link #send}, requests from {@link Application#deliver} are never refused
    * @throws IllegalArgumentException if there is no such service, the key is invalid, or the
    *     encoded request is larger than 60 KiB
    */

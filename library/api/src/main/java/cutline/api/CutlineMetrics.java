@@ -64,9 +64,16 @@ public final class CutlineMetrics implements MeterBinder {
     bindRequests(registry, "cutline.clients", "", Tags.empty());
     node.services.forEach(
         service -> bindRequests(registry, "cutline.service", service, Tags.of("service", service)));
-    bind(registry, Gauge.builder("cutline.service.forgotten", node.gauges, all -> all.journal.listed()));
-    bind(registry, Gauge.builder("cutline.journal.entries", node.gauges, all -> all.journal.entries()));
-    bind(registry, Gauge.builder("cutline.journal.size", node.gauges, all -> all.journal.bytes()).baseUnit("bytes"));
+    bind(
+        registry,
+        Gauge.builder("cutline.service.forgotten", node.gauges, all -> all.journal.listed()));
+    bind(
+        registry,
+        Gauge.builder("cutline.journal.entries", node.gauges, all -> all.journal.entries()));
+    bind(
+        registry,
+        Gauge.builder("cutline.journal.size", node.gauges, all -> all.journal.bytes())
+            .baseUnit("bytes"));
     bindChannel(registry, "cutline.self", node.name, Tags.empty());
     Stream.concat(node.others.stream(), node.services.stream())
         .forEach(peer -> bindChannel(registry, "cutline.channel", peer, Tags.of("peer", peer)));

@@ -16,10 +16,10 @@ import java.util.function.Function;
  * messages in flight, and the unanswered requests. A snapshot is immutable. To start a new system
  * from it, {@link #save} it and pass the file to {@link NodeBuilder#startFrom}.
  *
- * <p>A new system also needs the <i>journal</i>: the replies that the nodes keep, and their {@linkplain
- * Node#forgottenRequests forgotten requests}. That may be much larger than the heap, so it stays in
- * the nodes, or in the file that the snapshot was loaded from. {@link #save} and {@link #without}
- * read it from there, so call them while the nodes are running, or the file is unchanged.
+ * <p>A new system also needs the <i>journal</i>: the replies that the nodes keep, and their
+ * {@linkplain Node#forgottenRequests forgotten requests}. That may be much larger than the heap, so
+ * it stays in the nodes, or in the file that the snapshot was loaded from. {@link #save} and {@link
+ * #without} read it from there, so call them while the nodes are running, or the file is unchanged.
  *
  * @param <S> the type of the application's state
  * @param <M> the type of the application's messages

@@ -262,8 +262,8 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /**
    * Takes a snapshot of all nodes in the system, including their keyed state and the messages in
    * flight. This copies all keyed state to this node, and fails if that takes more than a third of
-   * the heap. The kept replies stay in the nodes until you {@linkplain GlobalSnapshot#save save} it.
-   * If you only want to {@link #restore} the snapshot, use {@link #checkpoint}.
+   * the heap. The kept replies stay in the nodes until you {@linkplain GlobalSnapshot#save save}
+   * it. If you only want to {@link #restore} the snapshot, use {@link #checkpoint}.
    *
    * @param timeout how long to wait for all nodes, from zero to one day. Once they have answered,
    *     their keyed state may take as long again to arrive

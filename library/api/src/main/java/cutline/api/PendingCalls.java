@@ -133,9 +133,9 @@ final class PendingCalls<S, M> {
   }
 
   /**
-   * Runs an action that arranges for a key's reply, and waits for that. The timeout ends the caller's wait at once, but the request counts as
-   * pending until the node's thread has taken it. Otherwise, a hung node's mailbox could grow
-   * without limit.
+   * Runs an action that arranges for a key's reply, and waits for that. The timeout ends the
+   * caller's wait at once, but the request counts as pending until the node's thread has taken it.
+   * Otherwise, a hung node's mailbox could grow without limit.
    */
   private CompletableFuture<M> await(
       String key,

@@ -21,8 +21,8 @@ public interface Service<M> {
    * doesn't ask again, not even after a restore.
    *
    * @param id the request's key, a dot and a hash of the request: up to 233 ASCII characters. It is
-   *     the same for every attempt, and never names two different requests. If the provider
-   *     needs a shorter one, use its last 32 characters
+   *     the same for every attempt, and never names two different requests. If the provider needs a
+   *     shorter one, use its last 32 characters
    * @param age how long ago the request was first made. If the provider may have forgotten the id
    *     since, look the outcome up there. Do that before you give up, too, because an attempt that
    *     has timed out may have succeeded

@@ -271,7 +271,8 @@ public final class PostgresStore implements Store {
   }
 
   @Override
-  public synchronized void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
+  public synchronized void scan(
+      String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
       throws StoreException {
     byte[] next = Utf8Keys.bytes(from);
     for (int left = limit; left > 0; ) {

@@ -281,7 +281,8 @@ public final class RocksDbStore implements Store {
   }
 
   @Override
-  public synchronized void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
+  public synchronized void scan(
+      String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
       throws StoreException {
     requireUsable();
     runningScans++;

@@ -155,7 +155,8 @@ public final class WaitingStore implements Store {
   }
 
   @Override
-  public synchronized void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
+  public synchronized void scan(
+      String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
       throws StoreException {
     store.scan(prefix, from, limit, visitor);
   }

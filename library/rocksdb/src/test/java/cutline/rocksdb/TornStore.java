@@ -67,7 +67,8 @@ final class TornStore implements Store {
   }
 
   @Override
-  public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor) throws StoreException {
+  public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
+      throws StoreException {
     store().scan(prefix, from, limit, visitor);
   }
 

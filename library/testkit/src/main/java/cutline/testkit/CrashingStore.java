@@ -99,7 +99,8 @@ final class CrashingStore implements Store {
   }
 
   @Override
-  public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor) throws StoreException {
+  public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
+      throws StoreException {
     store.scan(prefix, from, limit, visitor);
   }
 

@@ -217,7 +217,9 @@ final class Tracer<S, M> implements Application<S, M> {
     public void settle(ForgottenRequest<M> request, M answer) {
       context.settle(request, answer);
       if (note("settles with " + Descriptions.kind(answer))) {
-        text.append(", settles %s with %s".formatted(Descriptions.text(request.message()), Descriptions.text(answer)));
+        text.append(
+            ", settles %s with %s"
+                .formatted(Descriptions.text(request.message()), Descriptions.text(answer)));
       }
     }
 

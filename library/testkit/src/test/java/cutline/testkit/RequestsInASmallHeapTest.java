@@ -15,11 +15,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A journal in memory, and a list of it, get a share of the heap, so this runs in a JVM with 128 MB. */
+/**
+ * A journal in memory, and a list of it, get a share of the heap, so this runs in a JVM with 128
+ * MB.
+ */
 @Tag("long")
 class RequestsInASmallHeapTest {
 
-  private static final String LARGE = 
+  private static final String LARGE =
       new Random(1).ints(50_000, 'a', 'z').mapToObj(Character::toString).collect(joining());
 
   static final class Echo implements Application<Integer, String> {

@@ -391,7 +391,9 @@ class RequestsTest {
       assertThat(ask("k" + i, "now")).isEqualTo("reply " + (i + 1));
     }
     assertThatThrownBy(() -> a.awaitReply("later", MINUTE)).isInstanceOf(RefusedException.class);
-    assertThat(a.forgottenRequests()).map(ForgottenRequest::answer).containsExactly("lost pay done");
+    assertThat(a.forgottenRequests())
+        .map(ForgottenRequest::answer)
+        .containsExactly("lost pay done");
     assertThat(ask("settled", "pay")).isEqualTo("settled pay refunded");
     assertThat(ask("lost", "pay")).isEqualTo("lost pay done");
     assertThat(attempts).isEmpty();

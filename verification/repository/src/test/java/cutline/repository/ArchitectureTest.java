@@ -232,15 +232,16 @@ class ArchitectureTest {
   /** {@code keyed} and {@code channel} stand side by side, and neither knows the other. */
   @ParameterizedTest
   @CsvSource({
-    "snapshot, application keyed channel process",
-    "application, keyed channel process",
+    "snapshot, application journal keyed channel process",
+    "application, journal keyed channel process",
+    "journal, keyed process",
     "keyed, process",
     "channel, process",
     "process, process"
   })
   void theRuntimesPartsDependOnlyOn(String name, String allowed) {
     String[] forbidden =
-        Stream.of("node", "snapshot", "application", "keyed", "channel", "process")
+        Stream.of("node", "snapshot", "application", "journal", "keyed", "channel", "process")
             .filter(part -> !part.equals(name) && !allowed.contains(part))
             .map("cutline.runtime."::concat)
             .toArray(String[]::new);

@@ -19,7 +19,8 @@ class ForwardingStore implements Store {
   }
 
   @Override
-  public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor) throws StoreException {
+  public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
+      throws StoreException {
     real.scan(prefix, from, limit, visitor);
   }
 

@@ -28,7 +28,8 @@ final class LateStore extends ForwardingStore {
   }
 
   @Override
-  public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor) throws StoreException {
+  public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
+      throws StoreException {
     flush();
     real.scan(prefix, from, limit, visitor);
   }

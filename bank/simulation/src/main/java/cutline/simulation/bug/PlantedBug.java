@@ -120,10 +120,13 @@ final class PlantedBug implements BugInjector {
       case ID_REUSED ->
           new ForwardingStore(real) {
             @Override
-            public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
+            public void scan(
+                String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
                 throws StoreException {
               real.scan(
-                  prefix, from, limit,
+                  prefix,
+                  from,
+                  limit,
                   (key, value) ->
                       visitor.accept(
                           key, key.equals(StoreKey.PROCESS.key()) ? withoutIds(value) : value));

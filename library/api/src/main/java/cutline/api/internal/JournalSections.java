@@ -64,7 +64,8 @@ final class JournalSections {
 
   private static InputStream open(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw new IOException("the replies of this snapshot are in %s, which is gone".formatted(file));
+      throw new IOException(
+          "the replies of this snapshot are in %s, which is gone".formatted(file));
     }
     return Files.newInputStream(file);
   }

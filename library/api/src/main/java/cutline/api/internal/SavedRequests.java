@@ -63,8 +63,8 @@ final class SavedRequests {
     return visitor -> {
       maps.names().stream()
           .filter(ReservedMaps::isReserved)
-          .forEach(map ->
-              maps.entries(map).forEach((key, value) -> visitor.accept(entry(key, value))));
+          .forEach(
+              map -> maps.entries(map).forEach((key, value) -> visitor.accept(entry(key, value))));
       journal.forEach(visitor);
     };
   }

@@ -53,7 +53,8 @@ final class SnapshotFiles {
   private SnapshotFiles() {}
 
   /** Also deletes what a killed process has left of an earlier attempt to write this file. */
-  static void write(Path file, SnapshotFile content, Map<String, EntrySource> journals) throws IOException {
+  static void write(Path file, SnapshotFile content, Map<String, EntrySource> journals)
+      throws IOException {
     Path directory = file.toAbsolutePath().resolveSibling("");
     if (content.getPartsList().stream().mapToLong(part -> part.getSerializedSize() + 8L).sum()
         > MAX_BYTES - 2L * CONTENT_START) {

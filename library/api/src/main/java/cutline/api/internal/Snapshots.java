@@ -115,7 +115,8 @@ public final class Snapshots<S, M> {
         }
       });
       TaggedId tagged = new TaggedId(decided.tag(), id);
-      return new SnapshotContent<>(tagged, codec, result.states(), result.channels(), maps, journals);
+      return new SnapshotContent<>(
+          tagged, codec, result.states(), result.channels(), maps, journals);
     });
   }
 

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides when one service's unanswered requests are attempted. Each is new, running, pausing after
- * a failure, ready for a retry that the {@link RetryBudget} must allow, or parked. All of this is only in
- * memory: after a start or a restore, every request is new.
+ * a failure, ready for a retry that the {@link RetryBudget} must allow, or parked. All of this is
+ * only in memory: after a start or a restore, every request is new.
  */
 final class AttemptQueue {
 

@@ -212,7 +212,9 @@ final class ServiceCalls<M> {
     }
   }
 
-  /** Another attempt would pay for the same answer again, so the request waits for a new program. */
+  /**
+   * Another attempt would pay for the same answer again, so the request waits for a new program.
+   */
   private void refuse(Outstanding request, int failures, @Nullable M answer, Exception cause) {
     if (answer == null) {
       failed(request, failures, cause);
@@ -242,10 +244,12 @@ final class ServiceCalls<M> {
     }
     Answer answer = answers.remove();
     Outstanding request = answer.request();
-    var made = new Makings.Request(request.making, name, request.id, message(request), request.madeAt);
+    var made =
+        new Makings.Request(request.making, name, request.id, message(request), request.madeAt);
     ByteString bytes = answer.bytes() == null ? makings.answer(request.making) : answer.bytes();
     open.set(request.id, null);
-    boolean isHeld = bytes != null && !deliveries.offer(deliveries.decoded(arrival(request, bytes)));
+    boolean isHeld =
+        bytes != null && !deliveries.offer(deliveries.decoded(arrival(request, bytes)));
     makings.answered(made, answer.bytes(), isHeld);
     return true;
   }

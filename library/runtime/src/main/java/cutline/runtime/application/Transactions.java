@@ -69,7 +69,9 @@ public final class Transactions<S, M> {
     Duration kept = userCode.requestSettings().retention();
     journal =
         new Journal(
-            context.store(), keyed, new Retention(kept, step::now, () -> userCode.time(step.now())));
+            context.store(),
+            keyed,
+            new Retention(kept, step::now, () -> userCode.time(step.now())));
     clients = new ClientRequests<>(context, userCode, journal);
     services = new Services<>(context, userCode, journal, mailbox, pause);
     sender =

@@ -4,7 +4,9 @@ import cutline.runtime.wire.KeyedEntry;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** The entries of an {@link Export}, which may not fit into the heap. They can be read repeatedly. */
+/**
+ * The entries of an {@link Export}, which may not fit into the heap. They can be read repeatedly.
+ */
 public interface EntrySource {
 
   /** Has no entries. */

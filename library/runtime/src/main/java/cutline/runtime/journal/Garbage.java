@@ -74,7 +74,8 @@ final class Garbage {
     isTrimming = isTrimming && makings.trimLog();
     if (nextRow != Page.END) {
       nextRow = hasHeldAnswers || !hasUnlistedRows() ? Page.END : makings.sweep(nextRow);
-      haveSnapshotsChanged |= nextRow == Page.END && timeline.hasSnapshots() && timeline.horizon() != sweptAt;
+      haveSnapshotsChanged |=
+          nextRow == Page.END && timeline.hasSnapshots() && timeline.horizon() != sweptAt;
     }
   }
 }

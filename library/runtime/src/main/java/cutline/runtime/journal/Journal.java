@@ -52,11 +52,11 @@ import java.util.stream.LongStream;
  * <p>A crash leaves this behind:
  *
  * <ul>
- *   <li><b>In a step:</b> nothing of it. A fact is in the commit of the call that has caused it, and
- *       neither a reply nor an attempt leaves before that commit. So only an answer can be lost,
- *       and the service is then asked again, with the same id.
- *   <li><b>In a restore:</b> its first commit decides what the state knows. The later ones only move
- *       and index records, and {@link #load} continues with that at every start.
+ *   <li><b>In a step:</b> nothing of it. A fact is in the commit of the call that has caused it,
+ *       and neither a reply nor an attempt leaves before that commit. So only an answer can be
+ *       lost, and the service is then asked again, with the same id.
+ *   <li><b>In a restore:</b> its first commit decides what the state knows. The later ones only
+ *       move and index records, and {@link #load} continues with that at every start.
  * </ul>
  *
  * <p>Any method may throw an {@link UncheckedStoreException}, after which the process must stop.
@@ -108,7 +108,9 @@ public final class Journal {
     Timeline.branch(store, tip);
   }
 
-  /** Replaces the journal of a new store with the export of a saved snapshot, in several commits. */
+  /**
+   * Replaces the journal of a new store with the export of a saved snapshot, in several commits.
+   */
   public static void fill(BufferedStore store, EntrySource source)
       throws Store.StoreException, IOException {
     store.deletePrefix(StoreKey.JOURNAL);

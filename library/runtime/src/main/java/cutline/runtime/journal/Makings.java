@@ -186,7 +186,9 @@ public final class Makings {
     return new Page<>(found, page.isEmpty() ? Page.END : page.lastKey() + 1);
   }
 
-  /** Returns the request of an answer that was held; {@code null} if the journal doesn't have it. */
+  /**
+   * Returns the request of an answer that was held; {@code null} if the journal doesn't have it.
+   */
   public @Nullable Request held(String service, long number) {
     Making row = rows == 0 || number <= 0 ? NONE : table.get(number);
     return row.getService().equals(service) && row.hasMessage() ? request(row) : null;

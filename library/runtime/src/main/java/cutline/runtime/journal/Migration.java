@@ -11,8 +11,8 @@ import java.util.function.BiPredicate;
  *
  * <p>The old snapshots stay as they are. They know nothing of the journal, and a restore of one
  * brings its replies and its forgotten requests back into the keyed state. So this runs after each
- * restore, too. The same goes for the <i>notes</i> of requests, which 0.2.0 stored among a cut's old
- * values: the restore turns those since its snapshot into entries.
+ * restore, too. The same goes for the <i>notes</i> of requests, which 0.2.0 stored among a cut's
+ * old values: the restore turns those since its snapshot into entries.
  */
 final class Migration {
 

@@ -95,10 +95,12 @@ public final class OpenRequests {
 
   /** Lets the next cut see all requests. */
   void beforeCut() {
-    forEach(scratch, (key, value) -> {
-      keyed.set(scratch + " " + key, null);
-      keyed.set(map + " " + key, value);
-    });
+    forEach(
+        scratch,
+        (key, value) -> {
+          keyed.set(scratch + " " + key, null);
+          keyed.set(map + " " + key, value);
+        });
   }
 
   /** Returns the number of a request's making. One from elsewhere has none, so its id decides. */

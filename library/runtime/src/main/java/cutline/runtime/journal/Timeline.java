@@ -59,7 +59,9 @@ final class Timeline {
     known = knownAt(OPEN_END);
   }
 
-  /** Adds a branch to the next commit. An empty branch is replaced, because nothing refers to it. */
+  /**
+   * Adds a branch to the next commit. An empty branch is replaced, because nothing refers to it.
+   */
   static void branch(BufferedStore store, SavedTip tip) throws Store.StoreException {
     long last = store.get(StoreKey.JOURNAL_HEAD.key(), JournalHead.parser()).getLastPosition();
     if (last > 0) {

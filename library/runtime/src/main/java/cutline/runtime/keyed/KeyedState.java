@@ -437,8 +437,7 @@ public final class KeyedState {
    * Puts back the old values of one cut, and returns whether it has done all. While the entries
    * take {@code maxBytes} or more, it skips those that would grow.
    */
-  private boolean undo(long cut, long maxBytes)
-      throws Store.StoreException {
+  private boolean undo(long cut, long maxBytes) throws Store.StoreException {
     boolean[] isComplete = {true};
     List<Cell> added = new ArrayList<>(); // A cut has each key once, so none of these leaves again.
     cuts.forEachChunk(

@@ -29,10 +29,12 @@ public final class MemoryStore implements Store {
       deleted.forEach((key, value) -> journalBytes -= journalBytes(key, value));
       deleted.clear();
     }
-    batch.changes().forEach((key, value) -> {
-      byte[] old = value == null ? values.remove(key) : values.put(key, value);
-      journalBytes += journalBytes(key, value) - journalBytes(key, old);
-    });
+    batch
+        .changes()
+        .forEach((key, value) -> {
+          byte[] old = value == null ? values.remove(key) : values.put(key, value);
+          journalBytes += journalBytes(key, value) - journalBytes(key, old);
+        });
   }
 
   private static int journalBytes(String key, byte @Nullable [] value) {

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that an application's codec can decode what it has encoded. If the decoded value differs
  * from the original, encoding throws an {@link IllegalArgumentException}. Exceptions thrown while
- * decoding become {@link MalformedException}s. Timers bypass the application's
- * codec.
+ * decoding become {@link MalformedException}s. Timers bypass the application's codec.
  */
 public final class CheckedCodec<S, M> implements MessageCodec<S, M> {
 

@@ -156,8 +156,9 @@ public final class NodeAccess<S, M> implements Sender<M> {
    * Fetches the keyed state that all processes had in a complete snapshot.
    *
    * @param timeout how long to wait for all processes, from zero to one day
-   * @param result completed on the engine's thread with a piece for each process, or with an {@link EngineRefusedException}
-   *     A piece has all entries, and continues at the start of the journal, if that has any
+   * @param result completed on the engine's thread with a piece for each process, or with an {@link
+   *     EngineRefusedException} A piece has all entries, and continues at the start of the journal,
+   *     if that has any
    * @throws EngineRefusedException if this snapshot or too many others are already being fetched
    */
   public void fetchKeyedState(

@@ -219,7 +219,9 @@ public final class KeyedStateFetcher {
           ("%s can't fetch more than %d MiB of keyed state at once: give it a larger heap (-Xmx),"
                   + " or use checkpoint, which fetches none")
               .formatted(context.name(), limit >> 20));
-    } else if (isInJournal ? piece.getRequest().getMore() > 0 : !piece.getContinuesAfter().isEmpty()) {
+    } else if (isInJournal
+        ? piece.getRequest().getMore() > 0
+        : !piece.getContinuesAfter().isEmpty()) {
       return true;
     } else {
       fetch.awaited().remove(process);

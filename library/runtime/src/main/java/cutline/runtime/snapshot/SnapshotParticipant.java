@@ -143,7 +143,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
         .filter(id -> !machine.isFinished(id))
         .forEach(this::expectDecision);
     recorder.load(machine);
-    journal.follow(() -> recorder.ids().stream().filter(this::mayBeRestored).mapToLong(recorder::tip));
+    journal.follow(
+        () -> recorder.ids().stream().filter(this::mayBeRestored).mapToLong(recorder::tip));
     releaseUnused();
   }
 
@@ -515,8 +516,8 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   }
 
   /**
-   * Returns the next entries at a snapshot's cut, or of its journal. If there is no cut, the piece is empty or says
-   * why it has failed.
+   * Returns the next entries at a snapshot's cut, or of its journal. If there is no cut, the piece
+   * is empty or says why it has failed.
    */
   public KeyedPiece.Builder piece(SnapshotId id, String after) throws Store.StoreException {
     if (Export.isCursor(after)) {

@@ -123,8 +123,8 @@ public interface Store extends AutoCloseable {
   }
 
   /**
-   * Returns why the store will soon be full, in a sentence; {@code null} if it won't, or can't tell.
-   * The process then refuses the new requests that would make its journal grow.
+   * Returns why the store will soon be full, in a sentence; {@code null} if it won't, or can't
+   * tell. The process then refuses the new requests that would make its journal grow.
    */
   default @Nullable String whyNoRoom() {
     return null;

@@ -1,6 +1,8 @@
 package cutline.runtime.store;
 
-/** Carries a {@link Store.StoreException} through code that can't throw it, such as a user's call. */
+/**
+ * Carries a {@link Store.StoreException} through code that can't throw it, such as a user's call.
+ */
 public final class UncheckedStoreException extends RuntimeException {
 
   private final Store.StoreException failure;

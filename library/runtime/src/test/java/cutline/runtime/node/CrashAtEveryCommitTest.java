@@ -2,10 +2,8 @@ package cutline.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
-import cutline.runtime.wire.KeyedPiece;
 import cutline.runtime.encoding.MalformedException;
 import cutline.runtime.encoding.Untrusted;
 import cutline.runtime.node.Purse.Coins;
@@ -16,6 +14,7 @@ import cutline.runtime.process.BufferedStore;
 import cutline.runtime.saved.SavedProcess;
 import cutline.runtime.wire.KeyedEntries;
 import cutline.runtime.wire.KeyedEntry;
+import cutline.runtime.wire.KeyedPiece;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -143,7 +142,8 @@ class CrashAtEveryCommitTest {
     world.run(60, transfers).settle();
     assertThat(fetched).isCompleted();
     for (String name : List.of("A", "B", "C")) {
-      assertThat(KeyedEntries.parseFrom(fetched.resultNow().get(name).getEntries()).getEntriesList())
+      assertThat(
+              KeyedEntries.parseFrom(fetched.resultNow().get(name).getEntries()).getEntriesList())
           .extracting(KeyedEntry::getKey)
           .containsExactlyElementsOf(receipts(Objects.requireNonNull(snapshot.states().get(name))));
       Set<String> stored = new TreeSet<>();

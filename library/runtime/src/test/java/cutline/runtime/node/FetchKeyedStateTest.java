@@ -3,7 +3,6 @@ package cutline.runtime.node;
 import static cutline.runtime.node.PlayedPeer.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.runtime.ChannelLimits;

@@ -29,13 +29,15 @@ enum JournalMistake {
       public void commit(Batch batch) throws StoreException {
         Batch wrong = new Batch();
         batch.deletedPrefixes().forEach(wrong::deletePrefix);
-        batch.changes().forEach((key, value) -> {
-          if (value == null) {
-            wrong.delete(key);
-          } else {
-            put(wrong, key, value, firstAnswers);
-          }
-        });
+        batch
+            .changes()
+            .forEach((key, value) -> {
+              if (value == null) {
+                wrong.delete(key);
+              } else {
+                put(wrong, key, value, firstAnswers);
+              }
+            });
         real.commit(wrong);
       }
 

@@ -78,7 +78,8 @@ final class JournalModel {
   final List<Reply> replies = new ArrayList<>();
 
   State state =
-      new State(new HashSet<>(), new TreeMap<>(), new HashMap<>(), new HashSet<>(), new ArrayList<>());
+      new State(
+          new HashSet<>(), new TreeMap<>(), new HashMap<>(), new HashSet<>(), new ArrayList<>());
 
   private int expiredAt;
 

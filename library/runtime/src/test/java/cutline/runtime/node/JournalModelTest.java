@@ -309,11 +309,14 @@ class JournalModelTest {
       assertThat(delivered())
           .as(this::where)
           .containsExactlyInAnyOrderElementsOf(model.state.delivered());
-      model.state.open().forEach((key, making) ->
-          assertThat(attempts.get(key))
-              .as(this::where)
-              .returns(making.id, Attempt::id)
-              .returns(making.time, Attempt::time));
+      model
+          .state
+          .open()
+          .forEach((key, making) ->
+              assertThat(attempts.get(key))
+                  .as(this::where)
+                  .returns(making.id, Attempt::id)
+                  .returns(making.time, Attempt::time));
       assertThat(all(NodeAccess::forgottenRequests))
           .as(this::where)
           .map(each ->
@@ -400,8 +403,18 @@ class JournalModelTest {
       state = "state";
       attempts.clear();
       NodeConfig config =
-          new NodeConfig("shop", "A", World.complete("A"), () -> ++ids, Limits.DEFAULT, () -> 0, () -> Duration.ZERO,
-              ChannelLimits.DEFAULT, SnapshotLimits.forHeap(KEPT, 1 << 30), true, Probes.PEERS);
+          new NodeConfig(
+              "shop",
+              "A",
+              World.complete("A"),
+              () -> ++ids,
+              Limits.DEFAULT,
+              () -> 0,
+              () -> Duration.ZERO,
+              ChannelLimits.DEFAULT,
+              SnapshotLimits.forHeap(KEPT, 1 << 30),
+              true,
+              Probes.PEERS);
       NodeListener<String, String> listener =
           new NodeListener<>() {
             @Override
@@ -410,9 +423,7 @@ class JournalModelTest {
             }
           };
       try {
-        return new Engine<>(
-            config,
-            this, this, store, (_, _) -> {}, listener, now);
+        return new Engine<>(config, this, this, store, (_, _) -> {}, listener, now);
       } catch (FragileStore.Crash e) {
         crashes++;
         return start();

@@ -2,10 +2,9 @@ package cutline.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import cutline.core.SnapshotId;
-import cutline.runtime.wire.KeyedPiece;
 import cutline.runtime.wire.KeyedEntries;
+import cutline.runtime.wire.KeyedPiece;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;

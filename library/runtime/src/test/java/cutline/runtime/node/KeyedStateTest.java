@@ -4,10 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import cutline.core.Initiation;
 import cutline.core.SnapshotId;
-import cutline.runtime.wire.KeyedPiece;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.Sender;
@@ -19,6 +17,7 @@ import cutline.runtime.listener.Warning;
 import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Store;
 import cutline.runtime.wire.KeyedEntries;
+import cutline.runtime.wire.KeyedPiece;
 import java.time.Duration;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayList;
@@ -201,7 +200,8 @@ class KeyedStateTest {
       meanwhile.run();
     }
     SortedMap<String, String> entries = new TreeMap<>();
-    KeyedEntries.parseFrom(fetched.join().getOrDefault("A", KeyedPiece.getDefaultInstance()).getEntries())
+    KeyedEntries.parseFrom(
+            fetched.join().getOrDefault("A", KeyedPiece.getDefaultInstance()).getEntries())
         .getEntriesList()
         .forEach(each -> entries.put(each.getKey().substring(5), each.getValue().toStringUtf8()));
     return entries;

@@ -206,7 +206,8 @@ class ObserverTest {
           }
 
           @Override
-          public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
+          public void scan(
+              String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
               throws StoreException {
             store.scan(prefix, from, limit, visitor);
           }
@@ -235,7 +236,8 @@ class ObserverTest {
           }
 
           @Override
-          public void scan(String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
+          public void scan(
+              String prefix, String from, int limit, BiConsumer<String, byte[]> visitor)
               throws StoreException {
             store.scan(prefix, from, limit, visitor);
           }

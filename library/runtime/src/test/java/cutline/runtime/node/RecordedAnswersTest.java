@@ -123,9 +123,7 @@ class RecordedAnswersTest {
 
   private String journal() {
     StringBuilder all = new StringBuilder();
-    desk.store.scan(
-        StoreKey.JOURNAL,
-        (_, value) -> all.append(new String(value, ISO_8859_1)));
+    desk.store.scan(StoreKey.JOURNAL, (_, value) -> all.append(new String(value, ISO_8859_1)));
     return all.toString();
   }
 

@@ -8,11 +8,11 @@ import cutline.core.Initiation;
 import cutline.core.SnapshotId;
 import cutline.core.SnapshotResult;
 import cutline.core.Topology;
-import cutline.runtime.journal.EntrySource;
 import cutline.runtime.EngineRefusedException;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.SystemName;
+import cutline.runtime.journal.EntrySource;
 import cutline.runtime.listener.PeerStatus;
 import cutline.runtime.memory.MemoryNetwork;
 import cutline.runtime.node.Purse.Coins;
@@ -86,7 +86,8 @@ final class Rollout {
               .setProcess(name)
               .setLocal(LocalSnapshot.newBuilder().setState(ByteString.copyFrom(state)))
               .build();
-      StoredProcess.create(store(name), SystemName.of(system, "B.1.1"), ChannelOrder.FIFO, part, EntrySource.EMPTY);
+      StoredProcess.create(
+          store(name), SystemName.of(system, "B.1.1"), ChannelOrder.FIFO, part, EntrySource.EMPTY);
     }
     return this;
   }

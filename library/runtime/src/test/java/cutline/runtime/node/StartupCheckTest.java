@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import cutline.core.ChannelOrder;
-import cutline.runtime.journal.EntrySource;
 import cutline.runtime.NodeConfig;
 import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.channel.Backoff;
+import cutline.runtime.journal.EntrySource;
 import cutline.runtime.network.DialFailure;
 import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Batch;

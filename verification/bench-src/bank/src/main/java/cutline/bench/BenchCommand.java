@@ -78,7 +78,7 @@ public final class BenchCommand implements Callable<Integer> {
               RequestComparison::measure),
           new Benchmark(
               List.of("journal"),
-              "the same with ten million kept keys, and their cost in disk and at a start (slow)",
+              "the same with ten million kept keys, and their cost in disk and at a start; not in all",
               FullJournal::measure),
           new Benchmark(
               List.of("peers.flink"),

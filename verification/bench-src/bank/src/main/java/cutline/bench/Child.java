@@ -28,7 +28,9 @@ final class Child implements AutoCloseable {
 
   /** {@code flags} override this JVM's. */
   Child(List<String> flags, Class<?> main, Object... arguments) throws IOException {
-    this(main.getName(), java(flags, System.getProperty("java.class.path", ""), main.getName(), arguments));
+    this(
+        main.getName(),
+        java(flags, System.getProperty("java.class.path", ""), main.getName(), arguments));
   }
 
   Child(String classPath, String main, Object... arguments) throws IOException {
@@ -40,7 +42,8 @@ final class Child implements AutoCloseable {
     this.process = program.start();
   }
 
-  private static ProcessBuilder java(List<String> flags, String classPath, String main, Object... arguments) {
+  private static ProcessBuilder java(
+      List<String> flags, String classPath, String main, Object... arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());

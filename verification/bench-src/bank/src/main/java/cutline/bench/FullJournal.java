@@ -26,6 +26,9 @@ final class FullJournal {
   private FullJournal() {}
 
   static void measure(Setting setting) throws Exception {
+    if (setting.figure().equals("all")) {
+      return; // It takes too long.
+    }
     if (setting.wants("journal.rocksdb")) {
       Path full = setting.directory().resolve("full");
       Path empty = setting.directory().resolve("empty");

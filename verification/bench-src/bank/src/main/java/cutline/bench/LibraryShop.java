@@ -99,7 +99,10 @@ record LibraryShop(Node<Integer, LibraryShop.Message, LibraryShop.Accounts> node
     for (long i = 1; i < orders; i++) {
       pending.acquire();
       var _ =
-          node.request(UUID.randomUUID().toString(), new Order((int) (i % RequestLoad.ACCOUNTS)), TIMEOUT)
+          node.request(
+                  UUID.randomUUID().toString(),
+                  new Order((int) (i % RequestLoad.ACCOUNTS)),
+                  TIMEOUT)
               .whenComplete((_, _) -> pending.release());
     }
     pending.acquire(FILL_WINDOW);

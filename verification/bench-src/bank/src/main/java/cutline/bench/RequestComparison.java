@@ -59,7 +59,11 @@ final class RequestComparison {
           return rate;
         });
       }
-      print(setting, name + "." + clients + ".rate", Rounds.alternate(setting.each().toSeconds(), sides), "1/s");
+      print(
+          setting,
+          name + "." + clients + ".rate",
+          Rounds.alternate(setting.each().toSeconds(), sides),
+          "1/s");
       print(setting, name + "." + clients + ".delay", delays, "us");
     }
     for (Child shop : shops) {
@@ -73,10 +77,7 @@ final class RequestComparison {
       setting.figures().print(what + "." + NAMES.get(i), sides.get(i), unit);
     }
     if (sides.size() > 1) {
-      setting
-          .figures()
-          .print(
-              what + ".ratio", sides.get(0).dividedBy(sides.get(1)), "ratio");
+      setting.figures().print(what + ".ratio", sides.get(0).dividedBy(sides.get(1)), "ratio");
     }
   }
 }

@@ -102,7 +102,10 @@ public final class ShopMain {
       case "snapshot" -> node.snapshot(Duration.ofSeconds(10)).join().save(Path.of(command[1]));
       case "restore" -> node.restore(command[1]).join();
       case "forgotten" -> {
-        return node.forgotten().join().stream().map(Request::id).map(Gateway::shortId).collect(joining(" "));
+        return node.forgotten().join().stream()
+            .map(Request::id)
+            .map(Gateway::shortId)
+            .collect(joining(" "));
       }
       default -> throw new IllegalArgumentException(command[0]);
     }
