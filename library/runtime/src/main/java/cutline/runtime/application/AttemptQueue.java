@@ -184,7 +184,7 @@ final class AttemptQueue {
    * whether it had any.
    */
   boolean park(Outstanding request) {
-    boolean wasWaiting = pausing.remove(request) | ready.remove(request);
+    boolean wasWaiting = pausing.remove(request) || ready.remove(request);
     readyByFailures.remove(request);
     boolean wasRunning = running.remove(request);
     if (wasRunning && request.failures > 0) {

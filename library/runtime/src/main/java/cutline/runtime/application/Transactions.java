@@ -200,7 +200,8 @@ public final class Transactions<S, M> {
 
   /** Adds the changes to the next commit, and returns whether there were any. */
   public boolean save() {
-    return journal.save() | invoker.save();
+    boolean isChanged = journal.save();
+    return invoker.save() || isChanged;
   }
 
   /** Returns when there is work for {@link #runDue}, or a pause ends. */

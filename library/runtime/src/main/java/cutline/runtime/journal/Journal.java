@@ -171,7 +171,8 @@ public final class Journal {
 
   private void commit() {
     store.writes().progress().advance();
-    if (save() | keyed.saveWithoutDividers()) {
+    boolean isChanged = save();
+    if (keyed.saveWithoutDividers() || isChanged) {
       store.commit();
     }
   }
