@@ -298,7 +298,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
   /**
    * Returns the ids of the snapshots that this node can {@link #restore}, sorted by initiator and
    * then from oldest to newest. A node keeps the last 16 complete snapshots of each initiator. If
-   * it has keyed state, timers or unanswered requests, it keeps the last 16 complete snapshots of
+   * it has keyed state, timers, requests or services, it keeps the last 16 complete snapshots of
    * all initiators together, or fewer, even none, if more than 100,000 keys are added and removed
    * again between two of them. A restore is refused if another node no longer keeps the snapshot.
    * After a restore, a node may list a snapshot only once it has reconnected to that snapshot's
@@ -366,8 +366,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
    * id. The provider may have forgotten the id by now, and carry the request out a second time.
    *
    * @param id the answer's {@link BlockedChannel#messageId}
-   * @return a future that fails with a {@link RefusedException} if there is no such answer, or if a
-   *     restored snapshot already had it in flight
+   * @return a future that fails with a {@link RefusedException} if there is no such answer
    */
   public CompletableFuture<@Nullable Void> discardAnswer(String id) {
     return calls.apply(access -> access.discardAnswer(id));

@@ -120,12 +120,22 @@ class FrozenRequestsTest {
 
       List<String> kept = a.restorable().join();
       assertThat(kept).hasSize(3);
+      String upgraded = a.checkpoint(TIMEOUT).join();
       a.restore(kept.getLast()).join();
       assertAnswerIsBlocked(a);
       a.awaitPeers(TIMEOUT).join();
       a.restore(kept.getFirst()).join();
       assertThat(a.call((shop, _) -> shop.paid).join()).isEqualTo("ann ");
       assertThat(forgotten(a)).containsExactlyInAnyOrder("lost", "bob", "stuck", "cat", "hello");
+      assertThat(buy(a, "ann")).isEqualTo("paid ann");
+      assertThat(a.forgottenReplies())
+          .map(ForgottenReply::key)
+          .containsExactlyInAnyOrder("bob", "cat", "stuck", "idle");
+      a.awaitPeers(TIMEOUT).join();
+      a.restore(upgraded).join();
+      assertThat(buy(a, "cat")).isEqualTo("paid cat");
+      assertThat(forgotten(a)).containsExactly("lost");
+      assertThat(charged).containsExactly("stuck");
       return length;
     }
   }

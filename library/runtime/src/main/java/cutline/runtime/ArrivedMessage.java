@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param entry the message's number in the channel's log. Messages that a restore has brought back
  *     have no such number, so they get -n, ..., -1. Counting from the end lets each keep its number
- *     across restarts, even if those before it have been delivered
+ *     across restarts, even if those before it have been delivered. A service's answer always has
+ *     the number of its request in the journal
  * @param carried the snapshots whose cut the sender had passed; empty on a FIFO channel
  * @param message {@code null} if {@code bytes} haven't been decoded, or can't be
  * @param inFlight the snapshots that have recorded the message so far; this list grows

@@ -290,6 +290,22 @@ class RequestsTest {
     assertThat(forgotten()).containsExactly("ann pay");
   }
 
+  @Test
+  void noOtherInitiatorsSnapshotKeepsTheRecordsForGood() {
+    system = new TestSystem<>(CODEC);
+    a = system.add("A", Desk::new);
+    b = system.add("B", Desk::new);
+    List<String> old = new ArrayList<>(List.of(b.snapshot().id()));
+    a.crash();
+    a.service("bank", 1, MINUTE, this::bank).restart();
+    old.add(b.snapshot().id());
+    for (int i = 0; i < 17; i++) {
+      var _ = a.snapshot();
+    }
+    system.deliver();
+    old.forEach(id -> assertThatThrownBy(() -> b.restore(id)).isInstanceOf(RefusedException.class));
+  }
+
   /** Restores go backward and forward, so the history is a tree. */
   @Test
   void exactlyTheRequestsThatTheStateLacksAreForgotten() {

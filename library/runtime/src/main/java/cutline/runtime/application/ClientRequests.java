@@ -71,6 +71,13 @@ public final class ClientRequests<M> {
     all.forEach(each -> unanswered.put(each.getKey(), new Unanswered<>(each.getValue())));
   }
 
+  /** Announces a request that waits for its turn. Its key may be invalid, even {@code null}. */
+  public void expect(String key) {
+    if (RequestCodec.isClientKey(key)) {
+      journal.replies().expect(key);
+    }
+  }
+
   /** Arranges that the caller gets the key's reply, and returns whether the key is new. */
   boolean accept(String key, M request, CompletableFuture<M> caller) {
     ByteString encoded = RequestCodec.encodeIncoming(codec, request);

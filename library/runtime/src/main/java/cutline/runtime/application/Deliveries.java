@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -313,6 +314,20 @@ public final class Deliveries<M> {
       store.deletePrefix(StoreKey.REPLAY.key());
       held().forEach(each -> save(each.position(), each.arrival()));
     }
+  }
+
+  /** Deletes messages during the load, before any channel is blocked. */
+  void removeIf(Predicate<ArrivedMessage<M>> isObsolete) {
+    for (Deque<Held<M>> queue : queues.values()) {
+      queue.removeIf(each -> {
+        boolean isRemoved = isObsolete.test(each.arrival());
+        if (isRemoved) {
+          store.delete(key(each.position()));
+        }
+        return isRemoved;
+      });
+    }
+    queues.values().removeIf(Deque::isEmpty);
   }
 
   private Stream<Held<M>> held() {

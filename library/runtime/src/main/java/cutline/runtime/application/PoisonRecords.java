@@ -56,9 +56,7 @@ import org.jspecify.annotations.Nullable;
  * was dropped and no kept snapshot can bring it back. That holds because each such snapshot has a
  * <i>copy</i> of the record, which counts after a restore of that snapshot, and ends with it. A
  * client can repeat its request at any time, so a request's record needs no copies, and is never
- * dropped. Only {@link #MAX_REQUESTS} limits those. There is one gap: an answer that a restore has
- * brought back as a message has lost its request's id. If it fails only then, it can fail once more
- * after a restore of a snapshot in which that request was open.
+ * dropped. Only {@link #MAX_REQUESTS} limits those.
  *
  * <p>A crash leaves this behind:
  *

@@ -45,12 +45,20 @@ final class RequestCodec {
             + HexFormat.of().formatHex(hash(key, new byte[0]));
   }
 
-  private static void requireKey(String key, int maxLength) {
+  static boolean isClientKey(String key) {
+    return isKey(key, MAX_CLIENT_KEY);
+  }
+
+  private static boolean isKey(String key, int maxLength) {
     boolean isValid = key != null && !key.isEmpty() && key.length() <= maxLength;
     for (int i = 0; isValid && i < key.length(); i++) {
       isValid = key.charAt(i) > ' ' && key.charAt(i) <= '~';
     }
-    if (!isValid) {
+    return isValid;
+  }
+
+  private static void requireKey(String key, int maxLength) {
+    if (!isKey(key, maxLength)) {
       throw new IllegalArgumentException(
           "the key of a request must have 1 to %d ASCII characters and no spaces"
               .formatted(maxLength));

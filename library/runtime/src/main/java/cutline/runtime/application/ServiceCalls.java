@@ -140,8 +140,8 @@ final class ServiceCalls<M> {
 
   /** Opens a request again whose answer an operator has discarded. */
   void reopen(Makings.Request request) {
-    makings.reopen(request.number());
     if (!open.has(request.id())) {
+      makings.reopen(request.number());
       open(request);
     }
   }
@@ -261,6 +261,15 @@ final class ServiceCalls<M> {
    */
   private ArrivedMessage<M> arrival(Outstanding request, ByteString answer) {
     return new ArrivedMessage<>(name, request.making, List.of(), answer, null, new ArrayList<>());
+  }
+
+  /** Records the answers that have arrived, without delivering them. */
+  void recordWaitingAnswers() {
+    for (Answer answer : answers) {
+      if (answer.bytes() != null) {
+        makings.recordAnswer(answer.request().making, answer.bytes());
+      }
+    }
   }
 
   /** Returns an empty message for each answer that is still to be delivered. */

@@ -5,6 +5,7 @@ import static cutline.runtime.time.Deadlines.NEVER;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.EngineService;
 import cutline.runtime.journal.Journal;
+import cutline.runtime.journal.Makings;
 import cutline.runtime.listener.Warning;
 import cutline.runtime.process.NodeContext;
 import java.util.SortedMap;
@@ -79,6 +80,27 @@ final class Services<M> {
   /** See {@link ServiceCalls#awaited}. */
   Stream<ArrivedMessage<M>> awaited() {
     return all.values().stream().flatMap(ServiceCalls::awaited);
+  }
+
+  void recordWaitingAnswers() {
+    all.values().forEach(ServiceCalls::recordWaitingAnswers);
+  }
+
+  /**
+   * Returns whether a message is an answer that an operator has dropped or discarded, and that a
+   * restore has brought back. In the second case, this opens its request again.
+   */
+  boolean isWithdrawn(ArrivedMessage<M> message) {
+    ServiceCalls<M> service = all.get(message.from());
+    Makings makings = journal.makings();
+    Makings.Request request = service == null ? null : makings.held(message.from(), message.entry());
+    if (service == null || request == null || makings.stands(request.number(), message.bytes())) {
+      return false;
+    }
+    if (!makings.isDropped(request.number())) {
+      service.reopen(request);
+    }
+    return true;
   }
 
   /** Returns whether the application hasn't accepted an answer that has arrived. */

@@ -80,7 +80,7 @@ public final class Transactions<S, M> {
     invoker = new ApplicationInvoker<>(context, userCode, poison, sender, keyed);
     // This commits, so it comes after the invoker has read the state. A program that can't read the
     // state must leave the store as it was, and must not fence a process that can.
-    keyed.finishRestore();
+    journal.finishRestore();
     deliveries = new Deliveries<>(context, userCode, poison, invoker, sender.own(), events);
     timers = new TimerRunner<>(context, userCode.application(), poison, invoker, keyed, pause);
   }
@@ -100,6 +100,7 @@ public final class Transactions<S, M> {
     }
     clients.load();
     services.load();
+    deliveries.removeIf(services::isWithdrawn);
   }
 
   /**
@@ -190,11 +191,12 @@ public final class Transactions<S, M> {
     if (service == null || request == null) {
       throw new EngineRefusedException(
           EngineRefusedException.Kind.NOT_FOUND,
-          ("%s can't ask for message %s again, because it isn't from one of its services, or was"
-                  + " already blocked in the restored snapshot: retry or drop it")
+          ("%s can't ask for message %s again, because it isn't from one of its services, or its"
+                  + " request is no longer known: retry or drop it")
               .formatted(context.name(), id));
     }
     deliveries.drop(id);
+    journal.makings().discardHeld(request.number());
     service.reopen(request);
   }
 
@@ -243,6 +245,18 @@ public final class Transactions<S, M> {
       services.measure(deliveries);
       context.listener().measuredJournal(journal.size());
     }
+  }
+
+  /**
+   * Saves what must outlast a restore. Answers wait while a restore is being decided, and their
+   * services must not be asked again, so this commits them to the journal.
+   */
+  public void beforeRestore() throws Store.StoreException {
+    services.recordWaitingAnswers();
+    if (journal.save()) {
+      context.store().commit();
+    }
+    poison.beforeRestore();
   }
 
   /** Ends the waits and attempts of an epoch that a restore has replaced. */

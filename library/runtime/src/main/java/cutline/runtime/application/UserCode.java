@@ -45,6 +45,10 @@ public final class UserCode<S, M> {
     return application.requestSettings();
   }
 
+  public boolean hasServices() {
+    return !requestSettings().services().isEmpty();
+  }
+
   /** See {@link EngineApplication#timerClock}. */
   long time(long now) {
     return application.timerClock(now);

@@ -140,12 +140,14 @@ public final class Export {
   /** Each message gets an entry of its own, because two might not fit into a frame. */
   private static List<KeyedEntry> entries(Fate fate) {
     List<KeyedEntry> all = new ArrayList<>();
-    if (fate.isKnown()) {
+    if (fate.isKnown() && !fate.awaitsSettlement()) {
       return all;
     }
     Making row = fate.row();
     String key = " " + row.getService() + " " + row.getId();
-    var saved = SavedRequest.newBuilder().setMaking(row.getNumber()).setMadeAt(row.getTime());
+    // An open request loses its number in the new system, so its settlement must do the same.
+    long number = fate.isKnown() ? 0 : row.getNumber();
+    var saved = SavedRequest.newBuilder().setMaking(number).setMadeAt(row.getTime());
     Settlement settlement = fate.settlement();
     if (row.hasMessage()) {
       all.add(entry(ReservedMaps.FORGOTTEN + key, saved, row.getMessage()));

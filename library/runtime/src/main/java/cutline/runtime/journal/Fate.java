@@ -39,6 +39,16 @@ record Fate(Making row, Known state) {
     return row.hasAnswer() || settlement() != null;
   }
 
+  /** Like {@link #hasAnswer}, but an answer that was discarded counts, too. */
+  boolean hasHadAnswer() {
+    return hasAnswer() || row.getAnsweredCount() > 0;
+  }
+
+  /** Returns whether the state has made a twin of a settled request, and awaits its answer. */
+  boolean awaitsSettlement() {
+    return isKnown() && settlement() != null && !state.hasAny(row.getAnsweredList());
+  }
+
   /** Returns what to deliver if it {@link #hasAnswer}; {@code null} if that was dropped. */
   @Nullable ByteString answer() {
     Settlement settlement = settlement();
@@ -55,7 +65,7 @@ record Fate(Making row, Known state) {
             || (isKnown()
                 && areBelow(row.getMadeList(), horizon)
                 && areBelow(row.getImportedList(), horizon));
-    return staysKnown && (!hasAnswer() || isFinal(row.getAnsweredList(), horizon));
+    return staysKnown && (!hasHadAnswer() || isFinal(row.getAnsweredList(), horizon));
   }
 
   /** Returns the settlement if no restore can undo it, or bring a twin back. */

@@ -72,9 +72,6 @@ public final class Journal {
    */
   public record Size(long entries, long bytes, long listed) {}
 
-  /** How many pages of rows a review commits at once. */
-  private static final int PAGES_PER_COMMIT = 16;
-
   private final JournalStore store;
   private final Timeline timeline;
   private final Retention retention;
@@ -131,6 +128,15 @@ public final class Journal {
     return new Import(timeline, replies, makings, this::commit);
   }
 
+  /** Carries out a restore of the keyed state that has begun, if any. */
+  public void finishRestore() throws Store.StoreException {
+    try {
+      keyed.finishRestore(new Migration(newImport()));
+    } catch (UncheckedStoreException e) {
+      throw e.failure();
+    }
+  }
+
   /**
    * Brings the journal up to date with the state, after a start or a restore. That takes as long as
    * reading the forgotten requests, and commits if there is something to change.
@@ -151,22 +157,20 @@ public final class Journal {
       });
     }
     clients();
-    makings.moveForgotten(this::commit);
-    boolean wasIncomplete = Migration.takeUnlisted(keyed);
-    Migration.run(keyed, newImport(), (service, id) -> requestsTo(service).has(id));
+    makings.moveForgotten(this::commitIfLarge);
+    commit();
+    boolean wasIncomplete = new Migration(newImport()).run(keyed);
     if (timeline.head().getLastPosition() > 0) {
-      int[] pages = {0};
-      makings.review(
-          identifier,
-          openMakings,
-          () -> {
-            if (++pages[0] % PAGES_PER_COMMIT == 0) {
-              commit();
-            }
-          });
+      makings.review(identifier, openMakings, this::commitIfLarge);
     }
     commit();
     return wasIncomplete;
+  }
+
+  private void commitIfLarge() {
+    if (makings.table().hasManyChanges()) {
+      commit();
+    }
   }
 
   private void commit() {
@@ -302,7 +306,6 @@ public final class Journal {
 
   /** Call this whenever a snapshot begins, or may have stopped being restorable. */
   public void snapshotsChanged() {
-    timeline.snapshotsChanged();
     garbage.snapshotsChanged();
   }
 

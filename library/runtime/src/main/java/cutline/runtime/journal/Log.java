@@ -122,7 +122,7 @@ final class Log<T extends MessageLite> {
   }
 
   private void count(Stored stored, int sign) {
-    long entries = stored.chunk().getRepliesCount() + stored.chunk().getRecordsCount();
+    long entries = (long) stored.chunk().getRepliesCount() + stored.chunk().getRecordsCount();
     size.setEntries(entries() + sign * entries).setBytes(bytes() + (long) sign * stored.bytes());
   }
 

@@ -28,6 +28,8 @@ final class MakingTable {
 
   private static final int FILTER_HASHES = 3;
 
+  private static final int ROW_OVERHEAD = 500;
+
   private record Row(Making committed, Making current) {}
 
   private final JournalStore store;
@@ -35,6 +37,9 @@ final class MakingTable {
 
   /** The rows that have been read or changed since the last {@link #save}. */
   private final Map<Long, Row> touched = new TreeMap<>();
+
+  /** Roughly how much heap those take. */
+  private long touchedBytes;
 
   /** A Bloom filter of the indexed hashes, because most new requests have no twin. */
   private final BitSet filter = new BitSet();
@@ -56,6 +61,7 @@ final class MakingTable {
       for (long number : missing) {
         Making row = found.getOrDefault(name(number), NONE);
         touched.put(number, new Row(row, row));
+        touchedBytes += ROW_OVERHEAD + row.getSerializedSize();
       }
     }
   }
@@ -76,6 +82,7 @@ final class MakingTable {
   void replace(long number, Making old, Making changed) {
     Row before = touched.getOrDefault(number, new Row(old, old));
     touched.put(number, new Row(before.committed(), changed));
+    touchedBytes += ROW_OVERHEAD + changed.getSerializedSize();
     timeline.changed(() -> touched.put(number, before));
   }
 
@@ -109,6 +116,11 @@ final class MakingTable {
         .map(start -> HexFormat.fromHexDigits(hash, start, start + FILTER_HEX_DIGITS));
   }
 
+  /** Returns whether it is time to {@link #save}, during work that needn't be atomic. */
+  boolean hasManyChanges() {
+    return touchedBytes > store.writes().largeBatch();
+  }
+
   /** Adds the changes to the next commit, and frees the rows in memory. */
   void save() {
     BufferedStore writes = store.writes();
@@ -131,6 +143,7 @@ final class MakingTable {
       }
     });
     touched.clear();
+    touchedBytes = 0;
   }
 
   private static String name(long number) {

@@ -1,6 +1,7 @@
 package cutline.runtime.journal;
 
 import static cutline.runtime.journal.MakingTable.NONE;
+import static java.util.stream.Gatherers.windowFixed;
 
 import com.google.protobuf.ByteString;
 import cutline.runtime.EngineRefusedException;
@@ -8,8 +9,9 @@ import cutline.runtime.saved.JournalChunk;
 import cutline.runtime.saved.Making;
 import cutline.runtime.saved.Settlement;
 import cutline.runtime.store.StoreKey;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
@@ -51,8 +53,8 @@ public final class Makings {
   private final Log<Making> log;
   private final MakingTable table;
 
-  /** The makings that the state has made, and whose recorded answers it hasn't had. */
-  private final Set<Long> awaited = new HashSet<>();
+  /** The open makings that have a row, and for each, whether that has an answer. */
+  private final Map<Long, Boolean> openRows = new HashMap<>();
 
   // The sizes of the table.
   private long rows;
@@ -112,9 +114,8 @@ public final class Makings {
     Making made =
         twin.toBuilder().setMessage(message).addMade(timeline.position()).clearTwinHash().build();
     replace(twin, made);
-    if (fate(made).hasAnswer() && awaited.add(made.getNumber())) {
-      timeline.changed(() -> awaited.remove(made.getNumber()));
-    }
+    reopen(fate(made));
+    timeline.changed(() -> openRows.remove(made.getNumber()));
     return request(made);
   }
 
@@ -126,7 +127,7 @@ public final class Makings {
 
   /** Returns whether an open request has a recorded answer, so that nobody must ask its service. */
   public boolean hasAnswer(long number) {
-    return awaited.contains(number);
+    return openRows.getOrDefault(number, false);
   }
 
   /** Returns the answer of a request that {@link #hasAnswer}; {@code null} if it was dropped. */
@@ -142,9 +143,9 @@ public final class Makings {
    *     or discard it, so the making gets a row
    */
   public void answered(Request request, @Nullable ByteString answer, boolean isHeld) {
-    awaited.remove(request.number());
-    if (answer != null && !isHeld) {
-      record(Making.newBuilder().setNumber(request.number()).setAnswer(answer).build());
+    boolean hasRow = openRows.remove(request.number()) != null;
+    if (answer != null && !isHeld && !hasRow) {
+      recordAnswer(request.number(), answer);
       return;
     }
     change(
@@ -153,6 +154,11 @@ public final class Makings {
           describe(row, request).addAnswered(timeline.position());
           return answer == null ? row : row.setAnswer(answer);
         });
+  }
+
+  /** Records a service's answer for the states that a restore may bring back. */
+  public void recordAnswer(long number, ByteString answer) {
+    record(Making.newBuilder().setNumber(number).setAnswer(answer).build());
   }
 
   /** Ends a listed request. A later twin gets {@code answer}. */
@@ -191,20 +197,40 @@ public final class Makings {
    */
   public @Nullable Request held(String service, long number) {
     Making row = rows == 0 || number <= 0 ? NONE : table.get(number);
-    return row.getService().equals(service) && row.hasMessage() ? request(row) : null;
+    boolean wasHeld = row.getService().equals(service) && row.getAnsweredCount() > 0;
+    return wasHeld && row.hasMessage() ? request(row) : null;
   }
 
-  /** Records that a {@link #held} answer must never be delivered. */
+  /** Returns whether a {@link #held} answer has been neither dropped nor discarded. */
+  public boolean stands(long number, ByteString answer) {
+    Fate fate = fate(table.get(number));
+    return !isDropped(number) && fate.hasAnswer() && answer.equals(fate.answer());
+  }
+
+  public boolean isDropped(long number) {
+    return table.get(number).getIsDropped();
+  }
+
+  /**
+   * Records that a {@link #held} answer must never be delivered. The request ends only now, so its
+   * row stays as long as the snapshots that have the answer in flight.
+   */
   public void drop(long number) {
-    change(number, row -> row.setIsDropped(true));
+    change(number, row -> row.setIsDropped(true).clearAnswered().addAnswered(timeline.position()));
   }
 
-  /** Forgets a {@link #held} answer, because its request is open again. */
+  /** Like {@link #drop}, but forgets the answer, so that the service can be asked again. */
+  public void discardHeld(long number) {
+    change(number, row -> withoutAnswer(row).addAnswered(timeline.position()));
+  }
+
+  /** Notes that the request of a discarded answer is open again. It may have a newer one by now. */
   public void reopen(long number) {
-    change(number, Makings::withoutAnswer);
-    if (fate(table.get(number)).hasAnswer()) { // A settlement stands.
-      awaited.add(number);
-    }
+    reopen(fate(table.get(number)));
+  }
+
+  private void reopen(Fate fate) {
+    openRows.put(fate.row().getNumber(), fate.hasAnswer());
   }
 
   /** Forgets the answer of a listed request, so that a twin asks the service. */
@@ -227,35 +253,36 @@ public final class Makings {
     }
   }
 
-  // What a start or a restore does. These methods commit after each page.
+  // What a start or a restore does. These methods commit from time to time.
 
   /** Moves the records that the state doesn't know from the log into the table. */
-  void moveForgotten(Runnable commit) {
+  void moveForgotten(Runnable commitIfLarge) {
     Known known = timeline.known();
     for (var page = log.page(known.nextUnknown(1)); !page.isEmpty(); ) {
-      long next = known.nextUnknown(page.lastKey() + 1);
-      page.keySet().removeIf(known::has);
-      table.fetch(
-          page.values().stream()
-              .flatMap(stored -> stored.chunk().getRecordsList().stream())
-              .map(Making::getNumber)
-              .toList());
       page.forEach((position, stored) -> {
-        stored.chunk().getRecordsList().forEach(record -> merge(record, position));
-        log.delete(position, stored);
+        if (!known.has(position)) {
+          move(stored.chunk().getRecordsList(), position, commitIfLarge);
+          log.delete(position, stored);
+        }
       });
-      commit.run();
-      page = log.page(next);
+      page = log.page(known.nextUnknown(page.lastKey() + 1));
     }
   }
 
-  private void merge(Making record, long position) {
-    change(
-        record.getNumber(),
-        row ->
-            record.hasAnswer()
-                ? row.mergeFrom(record).addAnswered(position)
-                : row.mergeFrom(record).addMade(position));
+  /** A crash may come before the chunk is deleted, so doing this twice changes nothing. */
+  private void move(List<Making> records, long position, Runnable commitIfLarge) {
+    for (List<Making> some : records.stream().gather(windowFixed(JournalStore.PAGE)).toList()) {
+      table.fetch(some.stream().map(Making::getNumber).toList());
+      some.forEach(record -> change(record.getNumber(), row -> merge(row, record, position)));
+      commitIfLarge.run();
+    }
+  }
+
+  private static Making.Builder merge(Making.Builder row, Making record, long position) {
+    if (record.hasAnswer()) {
+      return row.getAnsweredList().contains(position) ? row : row.mergeFrom(record).addAnswered(position);
+    }
+    return row.getMadeList().contains(position) ? row : row.mergeFrom(record).addMade(position);
   }
 
   /**
@@ -271,20 +298,27 @@ public final class Makings {
     for (var page = table.page(0); !page.isEmpty(); page = table.page(page.lastKey() + 1)) {
       for (Making row : page.values()) {
         count(row, 1);
-        Fate fate = fate(row);
-        Making.Builder reviewed = row.toBuilder().clearTwinHash();
-        if (!fate.isKnown()) {
-          reviewed.setTwinHash(currentHash(row, identifier));
-          table.addToFilter(reviewed.getTwinHash());
-        } else if (fate.hasAnswer() && open.contains(row.getNumber())) {
-          awaited.add(row.getNumber());
-        } else if (fate.hasAnswer() && !timeline.known().hasAny(row.getAnsweredList())) {
-          reviewed.addAnswered(timeline.position()); // It has had an answer without a record.
-        }
-        replace(row, reviewed.build());
+        replace(row, reviewed(row, identifier, open.contains(row.getNumber())));
       }
       commitIfLarge.run();
     }
+  }
+
+  private Making reviewed(Making row, Identifier identifier, boolean isOpen) {
+    Fate fate = fate(row);
+    Making.Builder reviewed = row.toBuilder().clearTwinHash();
+    if (isOpen) {
+      if (!fate.isKnown()) {
+        reviewed.addMade(timeline.position()); // It was imported together with the open request.
+      }
+      reopen(fate);
+    } else if (!fate.isKnown()) {
+      reviewed.setTwinHash(currentHash(row, identifier));
+      table.addToFilter(reviewed.getTwinHash());
+    } else if (fate.hasHadAnswer() && !timeline.known().hasAny(row.getAnsweredList())) {
+      reviewed.addAnswered(timeline.position()); // This state has had it without a record.
+    }
+    return reviewed.build();
   }
 
   private static String currentHash(Making row, Identifier identifier) {

@@ -24,6 +24,9 @@ public final class OpenRequests {
   /** The heap that an entry takes besides its key and its value. */
   private static final int OVERHEAD = 80;
 
+  /** A cut moves the scratch map in one commit, so the requests beyond this size skip that map. */
+  private static final long MAX_SCRATCH_BYTES = Runtime.getRuntime().maxMemory() / 32;
+
   private final KeyedState keyed;
   private final Timeline timeline;
   private final String map;
@@ -83,10 +86,15 @@ public final class OpenRequests {
     });
   }
 
+  /** Returns where a request is, or would be added. */
   private String entry(String key) {
-    return keyed.size(map) > 0 && keyed.contains(map + " " + key)
-        ? map + " " + key
-        : scratch + " " + key;
+    String inScratch = scratch + " " + key;
+    if (keyed.size(map) == 0 && bytes <= MAX_SCRATCH_BYTES) {
+      return inScratch;
+    }
+    String inMap = map + " " + key;
+    boolean isInMap = keyed.contains(inMap) || (bytes > MAX_SCRATCH_BYTES && !keyed.contains(inScratch));
+    return isInMap ? inMap : inScratch;
   }
 
   private static long heap(String key, byte @Nullable [] value) {

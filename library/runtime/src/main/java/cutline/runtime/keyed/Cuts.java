@@ -173,6 +173,11 @@ public final class Cuts {
     store.put(key(StoreKey.CUT, number), label.getBytes(StandardCharsets.UTF_8));
   }
 
+  /** Returns whether each further complete snapshot pushes the oldest one out. */
+  public boolean isFull() {
+    return count(Use.COMPLETE) + count(Use.DIVIDER) >= maxComplete;
+  }
+
   public boolean isEmpty() {
     return cuts.isEmpty();
   }

@@ -34,6 +34,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyedState {
 
+  /** Takes some old values out of a restore, so that they never become entries. It may commit. */
+  public interface Diversion {
+
+    /** Returns whether it has taken an old value. It may get the same one twice. */
+    boolean take(String key, byte[] value);
+
+    /** Called before the restore's last commit. */
+    default void finish() {}
+  }
+
   /** Maximum size of a value, and of a piece with several entries. A piece must fit in a frame. */
   static final int MAX_BYTES = 56 * 1024;
 
@@ -399,7 +409,7 @@ public final class KeyedState {
    * Carries out a restore that has begun, if any. Its changes count like all others, so they leave
    * every cut intact: later snapshots can still be restored, and after a crash, it starts over.
    */
-  public void finishRestore() throws Store.StoreException {
+  public void finishRestore(Diversion diversion) throws Store.StoreException {
     List<String> wanted = new ArrayList<>();
     store.scan(
         StoreKey.ROLLBACK.key(), (key, id) -> wanted.add(new String(id, StandardCharsets.UTF_8)));
@@ -424,10 +434,11 @@ public final class KeyedState {
     for (long cut : cuts.since(wanted.getFirst()).reversed()) {
       // Entries that grow may have to wait for those that shrink, so that memory never holds more
       // than a batch beyond what it held at either cut.
-      if (!undo(cut, entries.liveBytes() + store.largeBatch())) {
-        var _ = undo(cut, Long.MAX_VALUE);
+      if (!undo(cut, entries.liveBytes() + store.largeBatch(), diversion)) {
+        var _ = undo(cut, Long.MAX_VALUE, diversion);
       }
     }
+    diversion.finish();
     store.delete(StoreKey.ROLLBACK.key());
     saveChanges();
     store.commit();
@@ -437,7 +448,7 @@ public final class KeyedState {
    * Puts back the old values of one cut, and returns whether it has done all. While the entries
    * take {@code maxBytes} or more, it skips those that would grow.
    */
-  private boolean undo(long cut, long maxBytes) throws Store.StoreException {
+  private boolean undo(long cut, long maxBytes, Diversion diversion) throws Store.StoreException {
     boolean[] isComplete = {true};
     List<Cell> added = new ArrayList<>(); // A cut has each key once, so none of these leaves again.
     cuts.forEachChunk(
@@ -445,10 +456,13 @@ public final class KeyedState {
         (chunk, old) -> {
           for (KeyedEntry entry = old.next(); entry != null; entry = old.next()) {
             advance();
-            if (entries.liveBytes() >= maxBytes && wouldGrow(entry)) {
+            byte[] value = value(entry);
+            if (value != null && diversion.take(entry.getKey(), value)) {
+              continue;
+            } else if (entries.liveBytes() >= maxBytes && wouldGrow(entry)) {
               isComplete[0] = false;
             } else {
-              change(entry.getKey(), value(entry), added::add);
+              change(entry.getKey(), value, added::add);
               commitIfLarge();
             }
             if (added.size() == MAX_UNSORTED) {

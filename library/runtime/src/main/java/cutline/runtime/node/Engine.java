@@ -239,7 +239,7 @@ public final class Engine<S, M> {
 
   private void preview(Mail item) {
     if (item instanceof Mail.Call call && call.trigger() instanceof ClientRequest request) {
-      epoch.transactions().journal().replies().expect(request.key());
+      epoch.transactions().clients().expect(request.key());
     }
   }
 
@@ -367,8 +367,8 @@ public final class Engine<S, M> {
    */
   private boolean startNextEpoch(RestoreProtocol.State.Decided restore) {
     RestoreProtocol.Attempt attempt = restore.attempt();
-    epoch.transactions().poison().beforeRestore();
     try {
+      epoch.transactions().beforeRestore();
       StoredProcess.restore(
           context.store(),
           attempt.snapshot(),

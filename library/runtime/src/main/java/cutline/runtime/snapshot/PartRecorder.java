@@ -161,10 +161,6 @@ public final class PartRecorder<S, M> {
     return Objects.requireNonNull(parts.get(id)).tip;
   }
 
-  boolean hasOldMembers(SnapshotId id) {
-    return Objects.requireNonNull(parts.get(id)).hasOldMembers;
-  }
-
   List<SnapshotId> ids() {
     return parts.keySet().stream().sorted().toList();
   }
@@ -181,9 +177,11 @@ public final class PartRecorder<S, M> {
   void record(SnapshotId id, ArrivedMessage<M> arrival) {
     recording(id).add(arrival.from(), arrival.bytes());
     messageBytes += arrival.bytes().size();
-    unsaved
-        .computeIfAbsent(id, _ -> new ArrayList<>())
-        .add(SavedMessage.newBuilder().setFrom(arrival.from()).setMessage(arrival.bytes()).build());
+    var saved = SavedMessage.newBuilder().setFrom(arrival.from()).setMessage(arrival.bytes());
+    if (context.topology().index(arrival.from()) < 0) {
+      saved.setEntry(Math.max(0, arrival.entry())); // The journal knows an answer by its number.
+    }
+    unsaved.computeIfAbsent(id, _ -> new ArrayList<>()).add(saved.build());
   }
 
   long messageBytes() {
@@ -291,6 +289,14 @@ public final class PartRecorder<S, M> {
       }
     }
     old.stream().filter(each -> !each.equals(pinned)).forEach(this::drop);
+  }
+
+  /** Drops the decided parts that have no cut of the keyed state. */
+  void dropWithoutCuts() {
+    ids().stream()
+        .filter(id -> hadNoEntries(id) && !id.equals(pinned))
+        .filter(id -> Objects.requireNonNull(parts.get(id)).state.isDecided())
+        .forEach(this::drop);
   }
 
   void drop(SnapshotId id) {

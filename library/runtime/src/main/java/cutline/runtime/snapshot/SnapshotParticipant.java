@@ -145,7 +145,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     recorder.load(machine);
     journal.follow(
         () -> recorder.ids().stream().filter(this::mayBeRestored).mapToLong(recorder::tip));
-    releaseUnused();
+    cuts.update(recorder::useOfCut);
   }
 
   /** Returns the snapshots of which this process has a part. */
@@ -154,12 +154,21 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
   }
 
   private boolean mayBeRestored(SnapshotId id) {
-    return recorder.useOfCut(id) != Cuts.Use.RELEASED && isKept(id) && !recorder.hasOldMembers(id);
+    return recorder.useOfCut(id) != Cuts.Use.RELEASED && isKept(id);
   }
 
-  /** Frees what only the snapshots needed that have ended, or have been dropped. */
+  /**
+   * Frees what only the snapshots needed that have ended, or have been dropped.
+   *
+   * <p>The oldest snapshot keeps the journal's records, and an initiator that takes no more
+   * snapshots never replaces its own. Cuts are limited for all initiators together, so a process
+   * with services gives each snapshot one. Those without are older than all that have one.
+   */
   private void releaseUnused() {
     cuts.update(recorder::useOfCut);
+    if (userCode.hasServices() && cuts.isFull()) {
+      recorder.dropWithoutCuts();
+    }
     journal.snapshotsChanged();
   }
 
@@ -289,7 +298,7 @@ public final class SnapshotParticipant<S, M> implements Effects<ArrivedMessage<M
     S state = userCode.capture();
     byte[] encoded = userCode.encodeState(state);
     long tip = journal.cut();
-    recorder.begin(id, encoded, keyed.cut(id, needsCuts), tip);
+    recorder.begin(id, encoded, keyed.cut(id, needsCuts || userCode.hasServices()), tip);
     journal.snapshotsChanged();
     saved.recordingChanged(id);
     events.stateRecorded(id, state);

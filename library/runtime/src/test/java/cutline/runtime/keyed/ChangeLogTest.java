@@ -48,7 +48,7 @@ class ChangeLogTest {
     void start() throws StoreException {
       buffered = new BufferedStore(store);
       keyed = new KeyedState(buffered, new Cuts(buffered, 100, _ -> {}), 1);
-      keyed.finishRestore();
+      keyed.finishRestore((_, _) -> false);
       keyed.convertRows();
       current = new TreeMap<>(committed);
       assertIsAsExpected();
@@ -69,7 +69,7 @@ class ChangeLogTest {
       KeyedState.beginRestore(buffered, id, true);
       current = new TreeMap<>(atCut);
       commit();
-      keyed.finishRestore();
+      keyed.finishRestore((_, _) -> false);
       assertIsAsExpected();
     }
 
@@ -154,7 +154,7 @@ class ChangeLogTest {
     Owner process = new Owner();
     process.writeRows(2_000);
     BufferedStore failedStart = new BufferedStore(process.store);
-    new KeyedState(failedStart, new Cuts(failedStart, 16, _ -> {}), 1).finishRestore();
+    new KeyedState(failedStart, new Cuts(failedStart, 16, _ -> {}), 1).finishRestore((_, _) -> false);
     assertThat(failedStart.isEmpty()).isTrue();
     assertThat(process.rows()).hasSize(2_000);
 

@@ -69,12 +69,12 @@ class KeyedCutsTest {
     commit();
     KeyedState.beginRestore(buffered, id, hadEntries);
     buffered.commit();
-    keyed.finishRestore();
+    keyed.finishRestore((_, _) -> false);
   }
 
   private void restart() throws Exception {
     keyed = load(buffered);
-    keyed.finishRestore();
+    keyed.finishRestore((_, _) -> false);
     keyed.cuts().update(each -> requireNonNull(uses.get(each)));
   }
 

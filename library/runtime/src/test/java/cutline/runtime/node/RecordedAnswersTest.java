@@ -51,6 +51,59 @@ class RecordedAnswersTest {
   }
 
   @Test
+  void aSnapshotThatHasAnAnswerInFlightDoesNotBringItBack() {
+    desk.rejected.addAll(List.of("dropped", "discarded"));
+    desk.ask("dropped");
+    desk.ask("discarded");
+    SnapshotId blocked = desk.snapshot();
+    desk.service = attempt -> attempt.outcome().answered("new");
+    desk.run(access -> access.drop(access.blockedMessages().getFirst().id()));
+    desk.run(access -> access.discardAnswer(access.blockedMessages().getFirst().id()));
+    desk.advance(Duration.ofDays(1));
+    desk.rejected.clear();
+    for (int i = 0; i < 2; i++) {
+      desk.restore(blocked);
+      desk.advance(Duration.ofDays(1));
+    }
+    assertThat(desk.handled).containsExactly("new", "new", "new");
+    assertThat(desk.attempted).containsExactly("dropped", "discarded", "discarded");
+  }
+
+  @Test
+  void anAnswerThatArrivesDuringARestoreIsRecorded() {
+    desk.service = running::add;
+    desk.ask("charge");
+    SnapshotId open = desk.snapshot();
+    desk.engine.post(access -> access.restore("restore", open, World.LONG));
+    running.removeFirst().answer();
+    desk.settle();
+    assertThat(desk.handled).containsExactly("charge");
+    assertThat(desk.attempted).containsExactly("charge");
+  }
+
+  @Test
+  @SuppressWarnings("NullAway") // A missing HTTP header is null.
+  void anInvalidKeyFailsOnlyItsOwnRequest() {
+    var missing = desk.request(null, new CompletableFuture<>());
+    var valid = desk.request("valid", new CompletableFuture<>());
+    desk.settle();
+    assertThat(missing.exceptionNow()).hasMessageContaining("1 to 200 ASCII");
+    assertThat(valid).isCompletedWithValue(true);
+  }
+
+  @Test
+  void aRestoreOfLargeRequestsCommitsInSmallBatches() {
+    SnapshotId before = desk.snapshot();
+    for (int i = 0; i < 400; i++) {
+      String key = "key" + i;
+      desk.run(access -> access.request("bank", key, "x".repeat(50_000)));
+    }
+    desk.restore(before);
+    assertThat(desk.store.largestCommit).isLessThan(3L * desk.store.largeBatch);
+    assertThat(desk.store.count(StoreKey.MAKING.key())).isEqualTo(400);
+  }
+
+  @Test
   void aRecordedAnswerBlocksUntilItIsDiscarded() {
     SnapshotId open = openAndAnswer("old");
     desk.rejected.add("old");
