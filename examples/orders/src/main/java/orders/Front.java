@@ -40,7 +40,8 @@ public record Front(Node<Integer, Message, Orders> node) implements HttpHandler 
             case IllegalArgumentException invalidKey -> 400;
             default -> 500;
           };
-      respond(exchange, status, e.getCause().getMessage());
+      // Anyone can send any key, so the first order's outcome isn't for this client.
+      respond(exchange, status, status == 422 ? "this key already has an order" : e.getCause().getMessage());
     }
   }
 

@@ -52,6 +52,23 @@ class OrdersTest {
   }
 
   @Test
+  void aSettledChargeIsRefundedAndItsLateRepeatIsCanceled() {
+    String before = shop.orders.snapshot().id();
+    shop.place("ann-1", "visa").join();
+    shop.orders.restore(before);
+    shop.orders.forgottenRequests().forEach(forgotten -> {
+      if (forgotten.message() instanceof Charge(String order, String card) && forgotten.answer() instanceof Charged) {
+        shop.orders.run((orders, context) -> {
+          context.settle(forgotten, new Declined(order));
+          context.request("gateway", order, new Refund(order, card));
+        });
+      }
+    });
+    assertEquals(new Done(Status.CANCELED), shop.place("ann-1", "visa").join());
+    assertTrue(shop.isRefunded("ann-1"));
+  }
+
+  @Test
   void theRulesHoldDespiteFaults() {
     System.out.println(TestSystem.explore(Message.CODEC, 1, 200, OrdersTest::scenario));
   }

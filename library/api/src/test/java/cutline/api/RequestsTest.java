@@ -196,6 +196,42 @@ class RequestsTest {
   }
 
   @Test
+  void aRestoreIsSettledFromTheStream() throws IOException {
+    var node = start();
+    var registry = new SimpleMeterRegistry();
+    new CutlineMetrics(node).bindTo(registry);
+    String before = node.checkpoint(TIMEOUT).join();
+    IntStream.range(0, 150)
+        .mapToObj(i -> node.request("k" + i, "", TIMEOUT))
+        .toList()
+        .forEach(CompletableFuture::join);
+    node.restore(before).join();
+    assertThat(node.forgottenReplies()).hasSize(150);
+    assertThat(registry.get("cutline.service.forgotten").gauge().value()).isEqualTo(150);
+    assertThat(registry.get("cutline.journal.entries").gauge().value()).isEqualTo(300);
+    node.forgottenRequests()
+        .forEach(each -> node.run((_, context) -> context.settle(each, "refunded")).join());
+    assertThat(node.forgotten().join()).isEmpty();
+    assertRefused(node.awaitReply("k0", TIMEOUT), Reason.NOT_FOUND, "no request");
+  }
+
+  @Test
+  void savingNeedsTheNodeThatKeepsTheReplies(@TempDir Path other) throws IOException {
+    var node = start();
+    node.request("k", "", TIMEOUT).join();
+    var snapshot = node.snapshot(TIMEOUT).join();
+    snapshot.save(other.resolve("whole"));
+    node.close();
+    assertThatThrownBy(() -> snapshot.save(other.resolve("whole")))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("save the snapshot while the nodes are running");
+    assertThat(
+            GlobalSnapshot.load(other.resolve("whole"), Codec.json(Integer.class, String.class))
+                .id())
+        .isEqualTo(snapshot.id());
+  }
+
+  @Test
   void closeCommitsTheAnswerOfARunningAttempt() throws Exception {
     CountDownLatch running = new CountDownLatch(1);
     var node =

@@ -33,6 +33,7 @@ class ExampleTest {
     example.test("anOrderIsPaidOnce");
     example.test("aLateChargeIsRefunded");
     example.test("aRestoreListsTheChargeThatItForgets");
+    example.test("aSettledChargeIsRefundedAndItsLateRepeatIsCanceled");
     Summary summary = example.explore(1, 200);
     assertThat(
             List.of(

@@ -93,7 +93,8 @@ final class Services<M> {
   boolean isWithdrawn(ArrivedMessage<M> message) {
     ServiceCalls<M> service = all.get(message.from());
     Makings makings = journal.makings();
-    Makings.Request request = service == null ? null : makings.held(message.from(), message.entry());
+    Makings.Request request =
+        service == null ? null : makings.held(message.from(), message.entry());
     if (service == null || request == null || makings.stands(request.number(), message.bytes())) {
       return false;
     }

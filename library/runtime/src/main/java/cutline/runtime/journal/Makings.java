@@ -280,7 +280,9 @@ public final class Makings {
 
   private static Making.Builder merge(Making.Builder row, Making record, long position) {
     if (record.hasAnswer()) {
-      return row.getAnsweredList().contains(position) ? row : row.mergeFrom(record).addAnswered(position);
+      return row.getAnsweredList().contains(position)
+          ? row
+          : row.mergeFrom(record).addAnswered(position);
     }
     return row.getMadeList().contains(position) ? row : row.mergeFrom(record).addMade(position);
   }

@@ -93,7 +93,8 @@ public final class OpenRequests {
       return inScratch;
     }
     String inMap = map + " " + key;
-    boolean isInMap = keyed.contains(inMap) || (bytes > MAX_SCRATCH_BYTES && !keyed.contains(inScratch));
+    boolean isInMap =
+        keyed.contains(inMap) || (bytes > MAX_SCRATCH_BYTES && !keyed.contains(inScratch));
     return isInMap ? inMap : inScratch;
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import cutline.runtime.store.Batch;
 import cutline.runtime.store.Store;
 import cutline.runtime.store.Store.StoreException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -54,6 +55,24 @@ public abstract class StoreContract {
   @Test
   void startsEmpty() throws StoreException {
     assertKeys("");
+  }
+
+  @Test
+  void scansFromAKeyUpToALimit() throws StoreException {
+    put("a1", "b1", "b2", "b3", "b4", "c1");
+    List<String> found = new ArrayList<>();
+    store.scan("b", "b15", 2, (key, _) -> found.add(key));
+    store.scan("b", "b4", 2, (key, _) -> found.add(key));
+    assertThat(found).containsExactly("b2", "b3", "b4");
+  }
+
+  @Test
+  void getsExactlyTheKeysThatExist() throws StoreException {
+    put("a", "ab", "b", "cd");
+    List<String> found = new ArrayList<>();
+    store.get(
+        List.of("b", "c", "a"), (key, value) -> found.add(key + " " + new String(value, UTF_8)));
+    assertThat(found).containsExactlyInAnyOrder("a of a", "b of b");
   }
 
   @Test

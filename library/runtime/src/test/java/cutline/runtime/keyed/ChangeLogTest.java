@@ -154,7 +154,8 @@ class ChangeLogTest {
     Owner process = new Owner();
     process.writeRows(2_000);
     BufferedStore failedStart = new BufferedStore(process.store);
-    new KeyedState(failedStart, new Cuts(failedStart, 16, _ -> {}), 1).finishRestore((_, _) -> false);
+    new KeyedState(failedStart, new Cuts(failedStart, 16, _ -> {}), 1)
+        .finishRestore((_, _) -> false);
     assertThat(failedStart.isEmpty()).isTrue();
     assertThat(process.rows()).hasSize(2_000);
 

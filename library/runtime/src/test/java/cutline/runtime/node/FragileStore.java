@@ -7,6 +7,7 @@ import cutline.runtime.store.Batch;
 import cutline.runtime.store.Store;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A store that keeps its data when its process crashes. Tests can choose the commit at which the
@@ -29,6 +30,7 @@ public final class FragileStore implements Store {
   public int scans;
   int lookUps;
   boolean failsLookUps;
+  boolean isNearlyFull;
 
   private final Store durable;
   private int crashBefore;
@@ -188,6 +190,11 @@ public final class FragileStore implements Store {
       throw new StoreException("a block is damaged");
     }
     durable.get(keys, visitor);
+  }
+
+  @Override
+  public @Nullable String whyNoRoom() {
+    return isNearlyFull ? "its disk is nearly full" : null;
   }
 
   @Override

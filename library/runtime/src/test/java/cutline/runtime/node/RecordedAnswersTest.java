@@ -204,6 +204,20 @@ class RecordedAnswersTest {
   }
 
   @Test
+  void aStoreThatIsNearlyFullTakesOnlyRepeats() {
+    var _ = desk.request("old", new CompletableFuture<>());
+    desk.settle();
+    desk.store.isNearlyFull = true;
+    CompletableFuture<String> repeat = new CompletableFuture<>();
+    var _ = desk.request("old", repeat);
+    var refused = desk.request("new", new CompletableFuture<>());
+    desk.run(access -> access.reply("old", "paid"));
+    assertThat(repeat).isCompletedWithValue("paid");
+    assertThat(refused.exceptionNow())
+        .hasMessage("A takes no new requests, because its disk is nearly full");
+  }
+
+  @Test
   void aProcessWithoutRequestsHasNoJournal() {
     desk.setTimer("timer", Long.MAX_VALUE);
     desk.restore(desk.snapshot());
