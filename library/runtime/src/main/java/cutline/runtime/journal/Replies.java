@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +92,7 @@ public final class Replies {
     if (!fetched.containsKey(key)) {
       fetchWithExpected(key);
     }
-    for (long position : fetched.remove(key)) {
+    for (long position : Objects.requireNonNull(fetched.remove(key))) {
       if (position >= log.first() && timeline.known().has(position)) {
         return read(key, position);
       }
