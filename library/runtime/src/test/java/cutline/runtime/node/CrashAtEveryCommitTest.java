@@ -143,7 +143,9 @@ class CrashAtEveryCommitTest {
     assertThat(fetched).isCompleted();
     for (String name : List.of("A", "B", "C")) {
       assertThat(
-              KeyedEntries.parseFrom(fetched.resultNow().get(name).getEntries()).getEntriesList())
+              KeyedEntries.parseFrom(
+                      Objects.requireNonNull(fetched.resultNow().get(name)).getEntries())
+                  .getEntriesList())
           .extracting(KeyedEntry::getKey)
           .containsExactlyElementsOf(receipts(Objects.requireNonNull(snapshot.states().get(name))));
       Set<String> stored = new TreeSet<>();

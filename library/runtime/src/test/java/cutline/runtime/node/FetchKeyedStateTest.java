@@ -18,6 +18,7 @@ import cutline.runtime.wire.KeyedRequest;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -77,7 +78,10 @@ class FetchKeyedStateTest extends RestoreScene {
     c.says(piece("", "", 7), piece("", "", 7));
 
     assertThat(fetched).isCompleted();
-    assertThat(KeyedEntries.parseFrom(fetched.resultNow().get("B").getEntries()).getEntriesList())
+    assertThat(
+            KeyedEntries.parseFrom(
+                    Objects.requireNonNull(fetched.resultNow().get("B")).getEntries())
+                .getEntriesList())
         .map(KeyedEntry::getKey)
         .containsExactly("", "x", "y", "z");
   }

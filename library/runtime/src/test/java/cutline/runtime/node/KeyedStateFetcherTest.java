@@ -49,7 +49,10 @@ class KeyedStateFetcherTest {
     world.run(300, new World.Mix(0, 0, 50, 0, 0)).settle();
 
     assertThat(fetched).isCompleted();
-    assertThat(KeyedEntries.parseFrom(fetched.resultNow().get("B").getEntries()).getEntriesList())
+    assertThat(
+            KeyedEntries.parseFrom(
+                    Objects.requireNonNull(fetched.resultNow().get("B")).getEntries())
+                .getEntriesList())
         .extracting(entry -> entry.getKey().substring("book ".length()))
         .isEqualTo(keys);
   }

@@ -21,6 +21,7 @@ import cutline.runtime.process.status.CallAdmission.Need;
 import cutline.runtime.store.Store;
 import cutline.runtime.wire.LocalSnapshot;
 import cutline.runtime.wire.ProcessPart;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -78,7 +79,7 @@ final class Rollout {
   }
 
   /** Fills these initial members' stores as if from a saved snapshot. */
-  Rollout fill(String initialMembers) throws Exception {
+  Rollout fill(String initialMembers) throws Store.StoreException {
     for (String name : names(initialMembers)) {
       byte[] state = codec.encodeState(new Purse(SHARE, Purse.Habit.KEEP).capture());
       ProcessPart part =
@@ -86,8 +87,16 @@ final class Rollout {
               .setProcess(name)
               .setLocal(LocalSnapshot.newBuilder().setState(ByteString.copyFrom(state)))
               .build();
-      StoredProcess.create(
-          store(name), SystemName.of(system, "B.1.1"), ChannelOrder.FIFO, part, EntrySource.EMPTY);
+      try {
+        StoredProcess.create(
+            store(name),
+            SystemName.of(system, "B.1.1"),
+            ChannelOrder.FIFO,
+            part,
+            EntrySource.EMPTY);
+      } catch (IOException e) {
+        throw new AssertionError("an empty journal is always available", e);
+      }
     }
     return this;
   }
