@@ -496,6 +496,7 @@ class CutlineTest {
   void aSavedSnapshotThatWouldFillTheHeapIsRefused() throws Exception {
     Path file = data.resolve("sparse");
     try (var sparse = new RandomAccessFile(file.toFile(), "rw")) {
+      sparse.writeBytes("cutline.global-snapshot/2\n");
       sparse.setLength(Runtime.getRuntime().maxMemory());
     }
     assertThatThrownBy(counter().startFrom(file)::start).hasMessageContaining("-Xmx");

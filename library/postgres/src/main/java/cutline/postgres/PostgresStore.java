@@ -123,6 +123,7 @@ public final class PostgresStore implements Store {
           "the tables have version %s, but this Cutline knows only version %d; upgrade Cutline"
               .formatted(version, Statements.VERSION));
     }
+    first.execute(statements.tuneVacuum(), ANSWER_TIMEOUT);
     Object timeline = first.execute(statements.checkPrivileges(), ANSWER_TIMEOUT).getFirst()[1];
     if (LocationFingerprint.isStartTime((String) timeline)) {
       report.accept(

@@ -152,6 +152,28 @@ record Statements(String schema, String member, long self) {
     return Sql.block(block);
   }
 
+  /**
+   * Makes autovacuum run more often, unless an operator has chosen how often, or this role may not.
+   * By default, it waits until a fifth of the rows are dead. Beside a large journal, that would be
+   * millions of deleted messages, and each start would have to step over them.
+   */
+  Sql tuneVacuum() {
+    String table = Sql.identifier(schema) + ".cutline_entry";
+    return Sql.block(
+        """
+        BEGIN
+          IF NOT EXISTS (SELECT FROM pg_class, unnest(reloptions) AS chosen
+              WHERE oid = %s::regclass AND starts_with(chosen, 'autovacuum_vacuum_scale_factor')) THEN
+            SET LOCAL lock_timeout = '100ms';
+            ALTER TABLE %s SET (autovacuum_vacuum_scale_factor = 0.002);
+          END IF;
+        EXCEPTION WHEN insufficient_privilege OR lock_not_available THEN
+          NULL;
+        END\
+        """
+            .formatted(Sql.literal(table), table));
+  }
+
   private Sql sql(String text, Object... parameters) {
     return Sql.of(text.replace("{schema}", Sql.identifier(schema)), parameters);
   }

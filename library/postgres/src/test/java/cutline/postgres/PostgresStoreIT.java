@@ -89,6 +89,22 @@ class PostgresStoreIT extends StoreContract {
   }
 
   @Test
+  void autovacuumRunsOftenUnlessAnOperatorHasChosenOtherwise() throws Exception {
+    String table = schema + ".cutline_entry";
+    String options = "SELECT reloptions FROM pg_class WHERE oid = '%s'::regclass".formatted(table);
+    assertThat(sql(server, options)).contains("scale_factor=0.002");
+    sql(server, "ALTER TABLE %s SET (autovacuum_vacuum_scale_factor = 0.1)".formatted(table));
+    PostgresStore.open(source, OF_SESSION, "B", reports::add).close();
+    assertThat(sql(server, options)).contains("scale_factor=0.1");
+    sql(
+        server,
+        "ALTER TABLE %1$s RESET (autovacuum_vacuum_scale_factor), OWNER TO postgres; GRANT ALL ON %1$s TO app"
+            .formatted(table));
+    PostgresStore.open(source, OF_SESSION, "C", reports::add).close();
+    assertThat(sql(server, options)).doesNotContain("scale_factor");
+  }
+
+  @Test
   void membersAndSchemasAreSeparateAndHaveOneConnectionEach() throws Exception {
     store.commit(put("a"));
     try (Store member = PostgresStore.open(source, OF_SESSION, "B", reports::add);

@@ -181,10 +181,12 @@ public final class Journal {
     }
   }
 
+  /** Returns the replies to clients. */
   public Replies replies() {
     return replies;
   }
 
+  /** Returns the requests to services, and their answers. */
   public Makings makings() {
     return makings;
   }
@@ -236,6 +238,7 @@ public final class Journal {
     return timeline.hasSnapshots();
   }
 
+  /** Returns the figures for the gauges. */
   public Size size() {
     return new Size(
         replies.log().entries() + makings.log().entries() + makings.rows(),

@@ -43,8 +43,10 @@ public final class Makings {
   /** A listed request. {@code answer} is {@code null} if the journal has none. */
   public record Forgotten(Request request, @Nullable ByteString answer) {}
 
-  /** Returns the id that the running program gives a stored request; {@code null} if unknown. */
+  /** Stands for the running program's codec. */
   public interface Identifier {
+
+    /** Returns the id that it gives a stored request; {@code null} if it can't decode that. */
     @Nullable String id(String service, String key, ByteString message);
   }
 
@@ -207,6 +209,7 @@ public final class Makings {
     return !isDropped(number) && fate.hasAnswer() && answer.equals(fate.answer());
   }
 
+  /** Returns whether an operator has dropped a {@link #held} answer. */
   public boolean isDropped(long number) {
     return table.get(number).getIsDropped();
   }

@@ -41,6 +41,7 @@ public final class OpenRequests {
     forEach((key, request) -> bytes += OVERHEAD + key.length() + request.getSerializedSize());
   }
 
+  /** Counts the requests, including those of the current call. */
   public int size() {
     return keyed.size(map) + keyed.size(scratch);
   }
@@ -50,11 +51,13 @@ public final class OpenRequests {
     return bytes;
   }
 
+  /** Returns the request with this key or id; {@code null} if there is none. */
   public @Nullable SavedRequest get(String key) {
     byte[] value = keyed.get(entry(key));
     return value == null ? null : decode(key, value);
   }
 
+  /** Like {@link #get}, without decoding the request. */
   public boolean has(String key) {
     return keyed.contains(entry(key));
   }
