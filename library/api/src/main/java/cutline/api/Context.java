@@ -59,7 +59,8 @@ public interface Context<M> {
    *
    * @param answer what {@link Application#deliver} gets, instead of the service's answer, if the
    *     application still makes this request again, such as "refunded". The node keeps it as long
-   *     as it {@linkplain NodeBuilder#keepReplies keeps replies}
+   *     as it {@linkplain NodeBuilder#keepReplies keeps replies}. A restore of an earlier snapshot
+   *     undoes the settlement, and lists the request again
    * @throws RefusedException if the request is no longer listed, because it has been made again or
    *     settled. Don't catch this, so that the refund is undone, too
    * @throws IllegalArgumentException if the encoded answer is larger than 55 KiB

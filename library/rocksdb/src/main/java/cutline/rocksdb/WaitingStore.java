@@ -30,7 +30,7 @@ public final class WaitingStore implements Store {
 
   /**
    * The room for the work that is under way, and for RocksDB, which rewrites several files to
-   * delete anything. A small disk reserves a tenth instead.
+   * delete anything. A small disk reserves a tenth instead, but enough for a few recoveries.
    */
   private static final long RESERVED_BYTES = 1 << 30;
 
@@ -171,7 +171,7 @@ public final class WaitingStore implements Store {
   public @Nullable String whyNoRoom() {
     File disk = directory.toFile();
     long free = disk.getUsableSpace();
-    return free >= RESERVED_BYTES || free >= disk.getTotalSpace() / 10
+    return free >= RESERVED_BYTES || free >= Math.max(disk.getTotalSpace() / 10, 4 * MIN_FREE_BYTES)
         ? null
         : "the disk of %s has only %,d MiB left: free some space, or shorten keepReplies"
             .formatted(directory, free >> 20);

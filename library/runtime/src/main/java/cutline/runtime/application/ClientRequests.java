@@ -98,7 +98,9 @@ public final class ClientRequests<M> {
     RequestCodec.requireClientKey(key);
     if (!join(key, ByteString.EMPTY, caller)) {
       throw new EngineRefusedException(
-          Kind.NOT_FOUND, "%s has no request with the key '%s'".formatted(context.name(), key));
+          Kind.NOT_FOUND,
+          "%s has no request with the key '%s', or a restore has undone it: send the request itself"
+              .formatted(context.name(), key));
     }
   }
 

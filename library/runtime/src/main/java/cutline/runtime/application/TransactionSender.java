@@ -18,6 +18,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -210,6 +211,8 @@ public final class TransactionSender<S, M> implements Sender<M> {
   @Override
   public void settle(long number, String id, M answer) {
     guard.requireCall();
+    Objects.requireNonNull(
+        answer, "a settlement needs an answer: ask the provider for the outcome");
     journal.makings().settle(number, id, RequestCodec.encodeIncoming(userCode.codec(), answer));
   }
 

@@ -31,7 +31,7 @@ final class Log<T extends MessageLite> {
   record Stored(JournalChunk chunk, int bytes) {}
 
   /** A chunk ends with the entry that reaches this size. A client's repeat reads a whole chunk. */
-  private static final int CHUNK_BYTES = 32 * 1024;
+  private static final int CHUNK_BYTES = 8 * 1024;
 
   private final JournalStore store;
   private final Timeline timeline;
