@@ -82,7 +82,8 @@ class ExampleTest {
 
   @Test
   void aFieldThatIsNotCapturedIsFound() throws Exception {
-    assertThat(failure("free = state;", "")).contains("stock restarts with the state 8");
+    assertThat(failure("free = state;", "", "scenario.includeRestores();", ""))
+        .contains("stock restarts with the state 8");
   }
 
   @Test

@@ -139,12 +139,14 @@ final class SnapshotFiles {
     int checksum = in.readInt();
     long offset = hasJournals ? in.readLong() : CONTENT_START;
     long length = in.length() - offset;
-    if (offset < CONTENT_START || length < 0 || length > MAX_BYTES) {
+    if (offset < CONTENT_START || length < 0) {
       throw damaged(file);
     } else if (length > Runtime.getRuntime().maxMemory() / 3 * 2) {
       throw new IOException(
           "%s has %d MiB, more than two thirds of the heap: use a larger heap (-Xmx)"
               .formatted(file, length >> 20));
+    } else if (length > MAX_BYTES) {
+      throw damaged(file);
     }
     byte[] bytes = new byte[(int) length];
     in.seek(offset);
