@@ -2,7 +2,7 @@ package cutline.api;
 
 import static cutline.runtime.time.Deadlines.NEVER;
 
-import cutline.runtime.journal.Journal;
+import cutline.runtime.listener.JournalSize;
 import cutline.runtime.time.Deadlines;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,7 +18,7 @@ final class Gauges {
   /** By service. The clients' requests have the empty name. */
   final Map<String, Unanswered> unanswered = new ConcurrentHashMap<>();
 
-  volatile Journal.Size journal = new Journal.Size(0, 0, 0);
+  volatile JournalSize journal = new JournalSize(0, 0, 0);
 
   final Map<String, Long> backlogs = new ConcurrentHashMap<>();
   final Map<String, Boolean> blocked = new ConcurrentHashMap<>();

@@ -9,9 +9,9 @@ import cutline.runtime.NodeConfig;
 import cutline.runtime.Progress;
 import cutline.runtime.RequestSettings;
 import cutline.runtime.encoding.Untrusted;
-import cutline.runtime.journal.Journal;
 import cutline.runtime.listener.DecidedSnapshot;
 import cutline.runtime.listener.HaltCause;
+import cutline.runtime.listener.JournalSize;
 import cutline.runtime.listener.NodeListener;
 import cutline.runtime.listener.TaggedId;
 import cutline.runtime.listener.Warning;
@@ -519,7 +519,7 @@ public final class Node<S, M, A extends Application<S, M>> implements AutoClosea
     }
 
     @Override
-    public void measuredJournal(Journal.Size size) {
+    public void measuredJournal(JournalSize size) {
       gauges.journal = size;
     }
 

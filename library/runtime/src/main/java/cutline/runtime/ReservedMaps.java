@@ -1,7 +1,7 @@
 package cutline.runtime;
 
 import cutline.runtime.wire.SavedRequest;
-import java.util.Set;
+import java.util.List;
 
 /**
  * The names of the maps in which snapshots have their requests. Each name starts with a character
@@ -36,7 +36,7 @@ public final class ReservedMaps {
   public static final String SETTLEMENTS = RESERVED + "settlements";
 
   /** The maps whose content a node keeps in its journal, and not in its keyed state. */
-  public static final Set<String> JOURNAL = Set.of(REPLIES, FORGOTTEN, ANSWERS, SETTLEMENTS);
+  public static final List<String> JOURNAL = List.of(REPLIES, FORGOTTEN, ANSWERS, SETTLEMENTS);
 
   private ReservedMaps() {}
 

@@ -4,6 +4,7 @@ import cutline.runtime.EngineRefusedException;
 import cutline.runtime.ReservedMaps;
 import cutline.runtime.keyed.Cuts;
 import cutline.runtime.keyed.KeyedState;
+import cutline.runtime.listener.JournalSize;
 import cutline.runtime.memory.MemoryStore;
 import cutline.runtime.process.BufferedStore;
 import cutline.runtime.saved.SavedTip;
@@ -62,15 +63,6 @@ import java.util.stream.LongStream;
  * <p>Any method may throw an {@link UncheckedStoreException}, after which the process must stop.
  */
 public final class Journal {
-
-  /**
-   * How large the journal is.
-   *
-   * @param entries the replies, and the records of requests to services
-   * @param bytes their size in the store, without the indexes and the store's own overhead
-   * @param listed the forgotten requests that are neither made again nor settled
-   */
-  public record Size(long entries, long bytes, long listed) {}
 
   private final JournalStore store;
   private final Timeline timeline;
@@ -239,8 +231,8 @@ public final class Journal {
   }
 
   /** Returns the figures for the gauges. */
-  public Size size() {
-    return new Size(
+  public JournalSize size() {
+    return new JournalSize(
         replies.log().entries() + makings.log().entries() + makings.rows(),
         replies.log().bytes() + makings.log().bytes() + makings.rowBytes(),
         makings.listed());

@@ -144,7 +144,7 @@ public final class Replies {
    * replies that are still kept, they then have none at all, which saves the round trip.
    */
   private Map<String, List<Long>> otherPositions(Collection<String> keys, long oldest) {
-    return timeline.wasRestoredAfter(oldest) ? positions(keys) : Map.of();
+    return timeline.wasRestoredAfter(oldest) ? positions(keys) : new HashMap<>();
   }
 
   /** Adds the reply for a key that has none. */

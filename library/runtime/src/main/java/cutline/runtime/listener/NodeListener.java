@@ -5,7 +5,6 @@ import cutline.core.SnapshotId;
 import cutline.runtime.ArrivedMessage;
 import cutline.runtime.EngineApplication;
 import cutline.runtime.Progress;
-import cutline.runtime.journal.Journal;
 import cutline.runtime.network.DialFailure;
 import cutline.runtime.time.Deadlines;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +85,7 @@ public interface NodeListener<S, M> {
   default void measuredRequests(String service, int unanswered, long oldest) {}
 
   /** Called after each commit, in the library. */
-  default void measuredJournal(Journal.Size size) {}
+  default void measuredJournal(JournalSize size) {}
 
   /** Called when a service has failed to answer a request. It is called again later. */
   default void attemptFailed(String service, String id, Throwable cause) {}

@@ -15,9 +15,9 @@ import cutline.runtime.NodeConfig.Probes;
 import cutline.runtime.RequestSettings;
 import cutline.runtime.Sender;
 import cutline.runtime.SnapshotLimits;
-import cutline.runtime.journal.Journal;
 import cutline.runtime.journal.Makings;
 import cutline.runtime.journal.Page;
+import cutline.runtime.listener.JournalSize;
 import cutline.runtime.listener.NodeListener;
 import cutline.runtime.listener.TaggedId;
 import cutline.runtime.memory.MemoryStore;
@@ -110,7 +110,7 @@ class JournalModelTest {
     private final Map<String, Attempt> attempts = new HashMap<>();
 
     private Engine<String, String> engine;
-    private Journal.Size size = new Journal.Size(0, 0, 0);
+    private JournalSize size = new JournalSize(0, 0, 0);
     private long now;
     private int version;
     private int operation;
@@ -297,7 +297,7 @@ class JournalModelTest {
       }
       IntStream.range(0, KEPT + 1).forEach(_ -> snapshot());
       expire();
-      assertThat(size).as(this::where).isEqualTo(new Journal.Size(0, 0, 0));
+      assertThat(size).as(this::where).isEqualTo(new JournalSize(0, 0, 0));
       assertThat(store.count(StoreKey.JOURNAL) - store.count(StoreKey.BRANCH.key()))
           .as(this::where)
           .isLessThanOrEqualTo(1);
@@ -418,7 +418,7 @@ class JournalModelTest {
       NodeListener<String, String> listener =
           new NodeListener<>() {
             @Override
-            public void measuredJournal(Journal.Size measured) {
+            public void measuredJournal(JournalSize measured) {
               size = measured;
             }
           };
