@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 final class FullJournal {
 
   private static final long KEYS = Long.getLong("cutline.keys", 10_000_000);
+  private static final int CLIENTS = 2_048;
+  private static final int KEYS_OF_ONE_CLIENT = 5_000;
   private static final int STARTS = 5;
 
   /** Lets a standby node finish its own start, so that only its takeover is timed. */
@@ -29,6 +31,7 @@ final class FullJournal {
     if (setting.figure().equals("all")) {
       return; // It takes too long.
     }
+    setting.figures().print("journal.keys", (double) KEYS, "count", 1);
     if (setting.wants("journal.rocksdb")) {
       Path full = setting.directory().resolve("full");
       Path empty = setting.directory().resolve("empty");
@@ -39,6 +42,7 @@ final class FullJournal {
         String full = StoreComparison.newDatabase(server, "full");
         String empty = StoreComparison.newDatabase(server, "empty");
         measure(setting, "journal.postgres", full, empty, () -> bytes(full));
+        measureOneClient(setting, StoreComparison.newDatabase(server, "alone"));
         compare(setting, "journal.postgres.takeover", () -> takeOver(full), () -> takeOver(empty));
         RequestComparison.besideDbos(setting, "journal.postgres", server, start(full));
       }
@@ -49,7 +53,13 @@ final class FullJournal {
       Setting setting, String name, String full, String empty, Callable<Long> bytes)
       throws Exception {
     try (Child shop = start(full)) {
-      setting.figures().print(name + ".fill", (double) shop.ask("fill " + KEYS), "1/s", KEYS);
+      setting
+          .figures()
+          .print(
+              name + ".fill",
+              (double) shop.ask("fill %d %d".formatted(KEYS, CLIENTS)),
+              "1/s",
+              KEYS);
     }
     setting.figures().print(name + ".bytes-per-key", (double) bytes.call() / KEYS, "count", KEYS);
     start(empty).close();
@@ -57,6 +67,18 @@ final class FullJournal {
     try (Child shop = start(full)) {
       var _ = shop.ask("restore");
     }
+  }
+
+  /** With so few keys, the dead rows would count for too much, so this removes them first. */
+  private static void measureOneClient(Setting setting, String url) throws Exception {
+    try (Child shop = start(url);
+        var connection = DriverManager.getConnection(url);
+        var statement = connection.createStatement()) {
+      var _ = shop.ask("fill %d 1".formatted(KEYS_OF_ONE_CLIENT));
+      statement.execute("VACUUM FULL cutline_entry");
+    }
+    double each = (double) bytes(url) / KEYS_OF_ONE_CLIENT;
+    setting.figures().print("journal.postgres.bytes-alone", each, "count", KEYS_OF_ONE_CLIENT);
   }
 
   private static void compare(

@@ -19,7 +19,6 @@ record LibraryShop(Node<Integer, LibraryShop.Message, LibraryShop.Accounts> node
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final String FIRST_KEY = new UUID(0, 0).toString();
-  private static final int FILL_WINDOW = 2_048;
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
   sealed interface Message {}
@@ -84,18 +83,21 @@ record LibraryShop(Node<Integer, LibraryShop.Message, LibraryShop.Accounts> node
 
   @Override
   public long obey(String command) throws InterruptedException {
-    return command.equals("restore") ? restore() : fill(Long.parseLong(command.split(" ", 2)[1]));
+    String[] words = command.split(" ", -1);
+    return command.equals("restore")
+        ? restore()
+        : fill(Long.parseLong(words[1]), Integer.parseInt(words[2]));
   }
 
   /**
    * Places orders as fast as possible, and returns their rate. The checkpoint before them makes the
    * journal keep their outside calls, too.
    */
-  private long fill(long orders) throws InterruptedException {
+  private long fill(long orders, int clients) throws InterruptedException {
     node.checkpoint(TIMEOUT).join();
     long start = System.nanoTime();
     var _ = order(FIRST_KEY, 0);
-    Semaphore pending = new Semaphore(FILL_WINDOW);
+    Semaphore pending = new Semaphore(clients);
     for (long i = 1; i < orders; i++) {
       pending.acquire();
       var _ =
@@ -105,7 +107,7 @@ record LibraryShop(Node<Integer, LibraryShop.Message, LibraryShop.Accounts> node
                   TIMEOUT)
               .whenComplete((_, _) -> pending.release());
     }
-    pending.acquire(FILL_WINDOW);
+    pending.acquire(clients);
     if (orders() != orders || node.restorable().join().isEmpty()) {
       throw new IllegalStateException("an order has failed, or the checkpoint is gone");
     }
