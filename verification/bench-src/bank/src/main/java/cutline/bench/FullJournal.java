@@ -39,8 +39,8 @@ final class FullJournal {
     }
     if (setting.wants("journal.postgres")) {
       try (PostgresCluster server = StoreComparison.startServer(setting)) {
-        String full = StoreComparison.newDatabase(server, "full");
-        String empty = StoreComparison.newDatabase(server, "empty");
+        String full = StoreComparison.newDatabase(server, "filled");
+        String empty = StoreComparison.newDatabase(server, "unused");
         measure(setting, "journal.postgres", full, empty, () -> bytes(full));
         measureOneClient(setting, StoreComparison.newDatabase(server, "alone"));
         compare(setting, "journal.postgres.takeover", () -> takeOver(full), () -> takeOver(empty));
