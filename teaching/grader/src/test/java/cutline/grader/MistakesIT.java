@@ -101,7 +101,7 @@ class MistakesIT {
       bank.py trusting | all | unjudged framing | a program gave up
       bank.py serial,reconnect,hangup,timer,sleepy,unclosed | pair undisturbed | fails completion | : money arrives faster than it is read$
       bank.py nowait | all | fails completion | points: snapshot returned before it is complete$
-      bank.py timer,dawdle | all | fails completion, maybe channels | points: snapshot returned before it is complete$
+      bank.py timer,dawdle | all | fails completion | points: snapshot returned before it is complete$
       bank.py greeting,calm | all | fails framing, maybe conservation | : messages not read one by one$
       bank.py greeting,lost,three | all | fails channels markers framing, unjudged completion, maybe conservation | : money in flight not recorded;.* marker missing; messages not read one by one$
       bank.py serial,reconnect,hangup,timer,onerecv,last | all | fails channels framing, maybe conservation | : money in flight not recorded; messages not read one by one$
